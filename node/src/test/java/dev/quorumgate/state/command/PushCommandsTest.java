@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a push that contradicts itself is refused in words that name what does. */
+/** Tests that an internally inconsistent push is rejected with a message that names the offending metrics. */
 class PushCommandsTest {
     @Test
     void namesTheMetricThatHasATimestamp() {

@@ -22,13 +22,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: one push cannot hold up everybody else's. */
+/** Tests that the duplicate series search is correct, and cheap enough that one push cannot stall other pushes. */
 @Tag("slow")
 class DuplicateSeriesTest {
     private static final int LABELS = 10;
     private static final StateView MANY_SHAPES = withAGroupForEachSetOfLabelNames();
 
-    /** Today's search is much cheaper for these pushes, but old entries must keep their results. */
+    /**
+     * Checks that old log entries keep their outcomes, although the current duplicate search is much cheaper for the
+     * same pushes.
+     */
     @Tag("long")
     @Test
     void entriesOfFormat6KeepTheirLimitOnComparisons() {
@@ -49,10 +52,13 @@ class DuplicateSeriesTest {
                         rejected -> assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.TOO_MUCH));
         assertThat(today.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(few.outcomes()).containsExactly(Outcome.ACCEPTED);
-        assertThat(all.next().seriesCount()).isEqualTo(groups.seriesCount() + 2); // the two times of the refused group
+        assertThat(all.next().seriesCount()).isEqualTo(groups.seriesCount() + 2); // the rejected group's time gauges
     }
 
-    /** Two million lookups, or a comparison with the thousand groups. The test expects the latter, with the right result. */
+    /**
+     * Expects the search to compare the push with the thousand stored groups instead of making two million lookups, and
+     * to return the correct result.
+     */
     @Test
     void searchesByFamilyWhereThatIsCheaper() {
         StateView groups = MANY_SHAPES;
@@ -98,7 +104,10 @@ class DuplicateSeriesTest {
                         rejected -> assertThat(rejected.reason()).contains("group " + held + " holds this series"));
     }
 
-    /** With many series and few groups, the search for duplicates looks at all groups, also at the one that is losing the family. */
+    /**
+     * Covers many series in few groups, where the duplicate search visits every group, including the group whose family
+     * is being removed.
+     */
     @Test
     void aPushRemovesAFamilyWithManySeries() {
         GroupingKey key = TestPushes.key("a", "kind", "of its own");
@@ -116,7 +125,7 @@ class DuplicateSeriesTest {
         }
     }
 
-    /** {@code job} and each subset of the other names. */
+    /** Returns a state with one group for each subset of the test's label names, in addition to {@code job}. */
     private static StateView withAGroupForEachSetOfLabelNames() {
         List<Command> pushes = new ArrayList<>();
         for (int subset = 0; subset < 1 << LABELS; subset++) {
@@ -155,7 +164,7 @@ class DuplicateSeriesTest {
                         IntStream.range(0, series).mapToObj(i -> metric(i)).toArray(PushedMetric[]::new)));
     }
 
-    /** With all label names. */
+    /** Returns a series that has all of the test's label names. */
     private static PushedMetric metric(int number, String... more) {
         List<String> labels = new ArrayList<>(List.of(more));
         labels.addAll(List.of("series", "s" + number));

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} at the limits of totals whose senders change their buckets. */
+/**
+ * Boundary scenarios for histogram totals whose OTLP senders change their buckets. {@code RecordFormats} records their
+ * logs as compatibility fixtures; they are not regular tests.
+ */
 class BucketScenes {
     private final ExportingJob etl = new ExportingJob();
 

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: totals follow the buckets of their senders, and no bucket ever grows by more than was observed. */
+/**
+ * Tests that histogram totals adapt when senders change their bucket bounds, and that no bucket grows by more than the
+ * actual observations.
+ */
 class ChangingBucketsTest {
     private static final List<List<Double>> BOUNDS =
             List.of(List.of(5.0, 10.0), List.of(0.5, 1.0, 5.0, 10.0), List.of(-2.0, 7.0, 30.0));

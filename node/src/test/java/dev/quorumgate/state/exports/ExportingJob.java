@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** The job {@code etl}, whose processes export by the clock of the log. */
+/**
+ * Simulates a job named {@code etl} whose processes send OTLP exports, with timestamps from the test replica's clock.
+ */
 final class ExportingJob {
     static final long SECOND = 1_000_000_000;
 
@@ -29,7 +31,10 @@ final class ExportingJob {
         this(1 << 20);
     }
 
-    /** Returns the time after these seconds, from a clock with nanoseconds. */
+    /**
+     * Advances the clock and returns the new time in nanoseconds. The result is odd, to mimic a clock with nanosecond
+     * resolution.
+     */
     long after(long seconds) {
         node.replica.pass(Duration.ofSeconds(seconds));
         node.replica.entry(List.of());
@@ -40,12 +45,16 @@ final class ExportingJob {
         node.replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
     }
 
-    /** Exports from a new process. */
+    /** Exports metrics from a new process, and returns the resulting warning kinds. */
     List<Warning.Kind> run(Metric.Builder... metrics) {
         return export("id=" + after(0), after(0), after(1), metrics);
     }
 
-    /** @param process attributes, in which {@code id} stands for the instance id */
+    /**
+     * Exports metrics with the given timestamps, and returns the resulting warning kinds.
+     *
+     * @param process the resource attributes, where a leading {@code id} is short for {@code service.instance.id}
+     */
     List<Warning.Kind> export(String process, long start, long time, Metric.Builder... metrics) {
         for (Metric.Builder metric : metrics) {
             switch (metric.getDataCase()) {

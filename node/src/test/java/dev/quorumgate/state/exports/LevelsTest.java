@@ -32,7 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a level has the latest value, or the sum over the live processes. */
+/**
+ * Tests that an OTLP gauge or other last-value metric holds either its latest value or the sum over all live processes.
+ */
 class LevelsTest {
     private final ExportingJob etl = new ExportingJob();
     private final long start = etl.after(0);
@@ -168,7 +170,7 @@ class LevelsTest {
         return Objects.requireNonNull(etl.node.latest().byKey().get(GroupingKey.ofJob("etl")));
     }
 
-    /** The first delta of an observable instrument is its whole value. */
+    /** Relies on the first delta of an observable instrument being its full value. */
     @Test
     void theDeltasOfAHostGiveItsLevel() {
         for (int run = 0; run < 3; run++) {
@@ -351,7 +353,7 @@ class LevelsTest {
         etl.node.export(stuck);
         etl.node.export(tasks("b", etl.after(1), List.of("done")));
         etl.node.export(stuck); // a retry
-        etl.node.export(tasks("b", start, List.of("stuck"))); // a late one
+        etl.node.export(tasks("b", start, List.of("stuck"))); // a delayed export
 
         assertThat(tasksStored()).isEqualTo(series);
     }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} with rare orders and contents of exports. */
+/**
+ * Scenarios with OTLP exports of unusual order or content. {@code RecordFormats} records their logs as compatibility
+ * fixtures; they are not regular tests.
+ */
 class OddExportScenes {
     private final ExportingJob etl = new ExportingJob();
 

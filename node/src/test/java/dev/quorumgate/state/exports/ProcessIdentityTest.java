@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: a point counts once, however its sender appears; or the answer and the job say that this is in doubt. */
+/**
+ * Tests that an OTLP data point is counted once regardless of how its sender identifies itself, and that the response
+ * and the job carry a warning when the sender is ambiguous.
+ */
 class ProcessIdentityTest {
     private static final long MINUTE = 60 * ExportingJob.SECOND;
 
@@ -84,7 +87,7 @@ class ProcessIdentityTest {
         assertThat(etl.value("rows_total")).isEqualTo(107);
     }
 
-    /** The parent has counted nothing before the fork. It exports first, last, or never. */
+    /** Simulates a parent process that counted nothing before forking, and that exports first, last or never. */
     @ParameterizedTest
     @CsvSource({"0 900 1000 1100 1000, 0", "900 1000 1100 1000 0, 3", "1100 1000 1000 900, 3"})
     void forksWithoutAProofAddWhatTheyHaveSent(String values, int warnings) {
@@ -123,7 +126,7 @@ class ProcessIdentityTest {
         assertThat(etl.value("rows_total")).isEqualTo(30);
     }
 
-    /** As Spring Boot sends by default: no instance id, and a clock with milliseconds. */
+    /** Simulates Spring Boot's defaults: no instance ID, and timestamps with millisecond resolution. */
     @Test
     void runsWithoutAnIdGetAWarningOnlyIfTheyMeet() {
         for (int i = 0; i < 3; i++) {
@@ -157,7 +160,10 @@ class ProcessIdentityTest {
         assertThat(last.get(0).text()).contains("service.instance.id", "levels");
     }
 
-    /** The sender restarts at 1,010, and marks that with a start that equals the time. */
+    /**
+     * Simulates a sender that restarts at the value 1,010, and signals the restart with a start time equal to the data
+     * point's timestamp.
+     */
     @ParameterizedTest
     @CsvSource({
         "id=db:9187 http.scheme=http, 1030",
@@ -174,7 +180,7 @@ class ProcessIdentityTest {
         assertThat(etl.value("rows_total")).isEqualTo(expected);
     }
 
-    /** Returns a time from a clock with milliseconds, which is no whole second. */
+    /** Returns a nearby timestamp, in nanoseconds, that has millisecond resolution and is not a whole second. */
     private static long millis(long nanos) {
         return nanos / ExportingJob.SECOND * ExportingJob.SECOND + 7_000_000;
     }

@@ -26,11 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: the exports of one process are one run, which is judged by all that it has counted. */
+/**
+ * Tests that all exports of a process form one run, whose failure conditions are evaluated on the process's accumulated
+ * values.
+ */
 class ProcessRunsTest {
     private final ExportingJob etl = new ExportingJob();
 
-    /** Exports one of these in each minute. */
+    /** Simulates a process that exports one of the given metrics each minute. */
     private void process(String resource, Metric.Builder... exports) {
         long start = etl.after(1);
         for (Metric.Builder metric : exports) {

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No test: scenes for {@code RecordFormats} at the limits by which processes are distinguished. */
+/**
+ * Boundary scenarios for the time limits that distinguish one exporting process from another. {@code RecordFormats}
+ * records their logs as compatibility fixtures; they are not regular tests.
+ */
 class ProcessScenes {
     private static final long SECOND = ExportingJob.SECOND;
     private static final long MINUTE = 60 * SECOND;

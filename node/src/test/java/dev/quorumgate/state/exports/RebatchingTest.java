@@ -16,7 +16,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: a Collector that splits, merges and repeats requests changes no total and no gauge. Method: seeded runs of two processes each. */
+/**
+ * Tests that totals and gauges are unaffected when an OpenTelemetry Collector splits, merges and retries requests. Uses
+ * seeded random runs of two processes each.
+ */
 class RebatchingTest {
     private static final List<String> RESOURCES =
             List.of("team=data", "service.instance.id=w%d", "host.name=h process.pid=%d", "service.instance.id=%024d");
@@ -42,7 +45,7 @@ class RebatchingTest {
                 List<ResourceMetrics> parts = new ArrayList<>();
                 for (int process = 0; process < 2; process++) {
                     List<Metric.Builder> metrics = export(times, step, isDelta, 2 * run + process);
-                    // The first part of an export shows the start of its process.
+                    // The first chunk of an export carries the process's start time.
                     for (int from = 0, to; from < metrics.size(); from = to) {
                         to = from + 1 + random.nextInt(metrics.size() - from);
                         parts.addAll(TestExports.request(TestExports.resource(
@@ -60,7 +63,10 @@ class RebatchingTest {
         }
     }
 
-    /** As in Python, each series has its own start, and a gauge is sent only after it was set. */
+    /**
+     * Builds the metrics of one export like the Python SDK: each series has a separate start time, and a gauge is sent
+     * only after it was set.
+     */
     private static List<Metric.Builder> export(long[] times, int step, boolean isDelta, int process) {
         long time = times[step] + 2L * process;
         List<Metric.Builder> metrics = new ArrayList<>();

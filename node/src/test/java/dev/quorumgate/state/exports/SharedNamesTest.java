@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Goal: the timer that one team exports never makes the push of another team fail. */
+/**
+ * Tests that a histogram or summary exported over OTLP by one job never causes a type conflict for another job's pushed
+ * histogram or summary of the same name.
+ */
 class SharedNamesTest {
     private static final GroupingKey OTHER = GroupingKey.ofJob("other");
     private static final String SUMMARY = "# TYPE call summary\ncall{quantile=\"0.5\"} 2\ncall_sum 6\ncall_count 3\n";

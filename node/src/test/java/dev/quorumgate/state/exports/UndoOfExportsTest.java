@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: after an undo, each kind of exported value is what it would be without the deletion. */
+/**
+ * Tests that after a deleted group is restored, every kind of OTLP metric has the value it would have had without the
+ * deletion.
+ */
 class UndoOfExportsTest {
     private static final GroupingKey KEY = GroupingKey.ofJob("etl");
 

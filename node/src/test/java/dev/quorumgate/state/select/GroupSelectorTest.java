@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Label matchers as PromQL has them. */
+/** Tests that label matchers follow PromQL semantics, and that invalid or expensive patterns are rejected. */
 class GroupSelectorTest {
     static Stream<Arguments> matchers() {
         return Stream.of(
@@ -98,7 +98,10 @@ class GroupSelectorTest {
                 .isInstanceOf(InvalidSelectorException.class);
     }
 
-    /** Java versions differ in the case of some characters; and for U+1C80 RE2J would never end. */
+    /**
+     * Restricts case folding to ASCII, because Java versions disagree on the case of some characters, and RE2J loops
+     * forever on U+1C80.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"(?i)\u1c80", "(?s-i:a)\u2c2fX", "(?i)\\x{1c80}", "(?im)\\pL", "(?i)[\\600-\\700]"})
     void ignoresCaseInAsciiOnly(String pattern) {
@@ -158,7 +161,10 @@ class GroupSelectorTest {
         }
     }
 
-    /** The log would hold another character in its place, and the nodes would delete other groups. */
+    /**
+     * Guards against deleting the wrong groups, because the Raft log would store a different character in place of a
+     * lone surrogate.
+     */
     @Test
     void refusesLoneSurrogates() {
         assertThatThrownBy(() -> LabelMatcher.of("job", LabelMatcher.Operator.EQUAL, "\uD800"))

@@ -4,8 +4,10 @@ import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 
 /**
- * Goal: no pattern breaks a node or keeps it busy: it is refused, or matches in no time. Method: as {@code BodiesFuzzTest};
- * the fuzzer reports what takes longer than {@code -timeout} seconds or too much memory.
+ * Tests that no regex can crash or stall a node: each pattern is either rejected or matched quickly.
+ *
+ * <p>Runs like {@code BodiesFuzzTest}. The fuzzer reports inputs that take longer than {@code -timeout} seconds or use
+ * too much memory.
  */
 class LabelMatcherFuzzTest {
     private static final int VALUE_LENGTH_MAX = 1000;
@@ -17,7 +19,7 @@ class LabelMatcherFuzzTest {
             LabelMatcher.of("x", LabelMatcher.Operator.MATCHES, data.consumeRemainingAsString())
                     .matches(value);
         } catch (InvalidSelectorException e) {
-            // Refused, as it may be.
+            // Rejecting the pattern is a valid result.
         }
     }
 }

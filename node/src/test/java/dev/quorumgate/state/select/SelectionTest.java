@@ -20,9 +20,9 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What it takes to find the groups that a selector chooses. */
+/** Tests how the cost of matching a selector against groups is counted and limited. */
 class SelectionTest {
-    /** {@code (?:a?){480}z} is one that looks at all of its instructions at each character. */
+    /** A worst-case regex matcher, which evaluates all of its instructions for every input character. */
     private static final LabelMatcher SLOW = Selectors.matcher("job", MATCHES, "(?:a?){480}z");
 
     @Test

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Selectors that tests know to be valid. */
+/** Builds and evaluates selectors in tests, without checked exceptions for invalid input. */
 public final class Selectors {
     private Selectors() {}
 
@@ -31,7 +31,10 @@ public final class Selectors {
         return selector.matchers().stream().allMatch(matcher -> matcher.matches(matcher.valueIn(key)));
     }
 
-    /** The steps that a selection takes among few groups. */
+    /**
+     * Returns the expected cost of matching a selector against the keys, assuming that all label values fit in the
+     * match cache.
+     */
     public static long steps(GroupSelector selector, Collection<GroupingKey> keys) {
         List<LabelMatcher> plain = selector.matchers().stream()
                 .filter(matcher -> matcher.programSize() == 0)

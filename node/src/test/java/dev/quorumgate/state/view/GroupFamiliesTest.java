@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: it makes no difference how a group stores its families. Method: random changes around the limits of the array, next to a map. */
+/**
+ * Tests that the packed array and tree representations of a group's families behave identically. Applies random changes
+ * near the array's size limits, and compares the result with a map.
+ */
 class GroupFamiliesTest {
     static IntStream seeds() {
         return IntStream.range(0, 40);
@@ -70,7 +73,10 @@ class GroupFamiliesTest {
         assertThat(large.with(List.of(family("m", 1, 1, 2)), List.of())).isInstanceOf(PackedFamilies.class);
     }
 
-    /** Imports choose their time, and the time of the cluster stands still while the clock of a new leader is behind. */
+    /**
+     * Covers two pushes with equal timestamps, which occur because imports supply their timestamps, and cluster time
+     * does not advance while a new leader's clock is behind.
+     */
     @Test
     void theFingerprintChangesWhenValuesMoveToAnotherFamilyAtTheSameTime() {
         GroupFamilies before = GroupFamilies.of(List.of(family("a", 1, 1, 1), family("b", 2, 1, 1)));
@@ -114,7 +120,10 @@ class GroupFamiliesTest {
         });
     }
 
-    /** Returns a family that often begins like others, or has the same metrics. */
+    /**
+     * Returns a family whose encoded metrics often share a prefix with, or are equal to, those of other generated
+     * families.
+     */
     private static GroupFamily family(String name, int bytes, long heldSince, long pushedAtNanos) {
         MetricFamily.Builder metrics = new MetricFamily.Builder().add(List.of(new Label("a", "first")), new byte[0]);
         if (bytes % 3 > 0) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: the kinds of groups that a series can live in are found, all of them and at little cost. */
+/** Tests that the search for grouping label name sets contained in a series' label names is complete and cheap. */
 class LabelNameSetsTest {
     private static final SortedTree<GroupingKey, Boolean> NO_GROUPS = SortedTree.empty(Comparator.naturalOrder());
 
@@ -72,7 +72,7 @@ class LabelNameSetsTest {
         }
     }
 
-    /** Of 100,000 others it must not be said that they are not contained, one by one, for each series anew. */
+    /** Guards against a linear scan, which could examine 100,000 unrelated label name sets for every series. */
     @Test
     void readsOnlyTheMatchingGroups() {
         LabelNameSets sets = LabelNameSets.EMPTY;

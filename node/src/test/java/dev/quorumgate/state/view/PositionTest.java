@@ -9,7 +9,10 @@ import dev.quorumgate.state.command.Command;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
-/** Goal: replicas that will diverge do not look equal. Method: commands that change no group. */
+/**
+ * Tests that replicas with equal groups but different command counts or clocks have different comparable hashes,
+ * because they will diverge later.
+ */
 class PositionTest {
     @Test
     void hashesTheNumberOfCommandsAndTheTime() {

@@ -9,7 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who replaces a group: a letter is a push by the host of that name. */
+/**
+ * Tests the detection of hosts that keep overwriting the same group. In the test data, each letter is one push by the
+ * host of that name.
+ */
 class RecentPushersTest {
     static Stream<Arguments> histories() {
         return Stream.of(

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Views as text, for comparison. */
+/** Helpers for comparing and rebuilding {@link StateView} instances in tests. */
 public final class Views {
     private Views() {}
 
-    /** Everything a view holds and derives. */
+    /** Returns all stored and derived data of a state view as lines of text. */
     public static List<String> dump(StateView groups) {
         List<String> lines = new ArrayList<>();
         lines.add(groups.position() + " series=" + groups.seriesCount());
@@ -54,7 +54,10 @@ public final class Views {
         return lines;
     }
 
-    /** The hash of all that is stored, and all that a view derives from that. It is much quicker than {@link #dump}. */
+    /**
+     * Returns the state hash and all data that a state view derives from its stored records. Much faster than
+     * {@link #dump}.
+     */
     public static List<Object> derived(StateView groups) {
         List<Object> parts = new ArrayList<>(List.of(
                 groups.position(),
@@ -76,7 +79,7 @@ public final class Views {
         return parts;
     }
 
-    /** The series that a scrape shows, without values: name, type, labels. */
+    /** Returns the name, type and labels of each series that a scrape exposes. */
     public static List<String> exposedSeries(StateView groups) {
         List<String> series = new ArrayList<>();
         groups.byName().forEachEntry((name, named) -> {
@@ -100,7 +103,7 @@ public final class Views {
         }
     }
 
-    /** The same view, made from the parts that a store keeps. */
+    /** Rebuilds a state view from only its persisted data, as a node does at startup. */
     public static StateView restored(StateView view) {
         ViewBuilder builder = new ViewBuilder();
         view.byName()
@@ -122,7 +125,7 @@ public final class Views {
                 view.rules().version(),
                 view.rules().clock(),
                 view.rules().scheduledSince(),
-                List.of()); // counted again
+                List.of()); // usage is recomputed
         builder.backlog(view.backlog());
         view.history().keys().byId().forEachEntry((id, use) -> builder.key(use));
         view.history().batches().proposers().forEachEntry((id, proposer) -> builder.proposer(proposer));

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: reading returns what was written, or an error with the position. Method: every byte of a small file is changed,
- * removed or added, and frames are moved.
+ * Tests that reading a backup returns either the written records or an error with the byte offset. Corrupts and
+ * truncates a small file at every byte, and also appends data and rearranges frames.
  */
 class BackupFileTest {
     private static final BackupManifest MANIFEST = new BackupManifest(
@@ -168,7 +168,7 @@ class BackupFileTest {
         return out.toByteArray();
     }
 
-    /** A file of any frames, each with its checksum. */
+    /** Returns a backup file that consists of arbitrary frames, each with a valid checksum. */
     private static byte[] frames(Frame... frames) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);

@@ -97,7 +97,9 @@ class CommandCodecTest {
         assertThat(read.format()).isEqualTo(9);
     }
 
-    /** Otherwise its run would be lost during an upgrade. */
+    /**
+     * Guards against losing a ping's run during an upgrade, which would happen if the ping required a newer log format.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "none", "build,pod"})
     void aPingWithRunLabelsAndAHostNeedsNoNewFormat(String names) throws IOException {
@@ -111,7 +113,7 @@ class CommandCodecTest {
         assertThat(read.format()).isEqualTo(7);
     }
 
-    /** A push, a failure and a deletion, as the version before limits wrote them. */
+    /** A log format 1 entry with a push, a failure and a deletion, written by a version without cardinality limits. */
     private static final String ENTRY_OF_FORMAT_1 =
             "080112720a700a160a080a036a6f621201610a0a0a047a6f6e651202657512460a016d10"
                     + "011a0468656c702a3922370a0c0a08696e7374616e636512000a080a036a6f621201610a"
@@ -126,7 +128,7 @@ class CommandCodecTest {
 
         StateTransition step = CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
-        // The hash that the version before had after it.
+        // The state hash that the old version computed for this entry.
         assertThat(step.next().position())
                 .isEqualTo(new StateView.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
         Group group = Objects.requireNonNull(step.next().byKey().get(TestPushes.key("a", "zone", "eu")));
@@ -246,7 +248,7 @@ class CommandCodecTest {
                 .isEqualTo(format);
     }
 
-    /** Such a node, for example one without a vote, must not take them for a success. */
+    /** Checks that an older node, such as a non-voter, cannot mistake a deferred or unfinished outcome for success. */
     @Test
     void anEarlierVersionReadsTheOutcomesOfStepsAsUnknown() throws IOException {
         List<Outcome> outcomes = List.of(
@@ -301,7 +303,7 @@ class CommandCodecTest {
                                 .addFamilies(Family.newBuilder()
                                         .setName("m")
                                         .setType(1)
-                                        // a metric that says it has 2^32 - 1 bytes
+                                        // a metric with a declared length of 2^32 - 1 bytes
                                         .setMetrics(ByteString.copyFrom(new byte[] {34, -1, -1, -1, -1, 15}))
                                         .build()
                                         .toByteString())))

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Goal: a family in the log has the bytes that the generated code would write. */
+/** Tests that a metric family is encoded for the Raft log exactly as the generated protobuf code would encode it. */
 class FamilyEncodingTest {
     private static final List<Optional<String>> TEXTS =
             List.of(Optional.empty(), Optional.of(""), Optional.of("größe 🙂".repeat(20)));

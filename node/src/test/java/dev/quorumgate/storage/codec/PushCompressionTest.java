@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Goal: a large push takes little room in the log, and comes out of it unchanged. */
+/** Tests that a large push is compressed in the Raft log and decodes unchanged. */
 class PushCompressionTest {
     private static final Command.Push PUSH = (Command.Push) TestRules.put(
             GroupingKey.ofJob("flink"),

@@ -83,7 +83,7 @@ class DataDirectoryTest {
                 DataDirectory.Identity.restored("n1", "cluster", "incarnation", "n1=a:1:2"));
     }
 
-    /** Recorded by the first version that wrote the second format; never to be changed. */
+    /** Reads an identity file recorded by the first version that wrote format 2. The fixture must never change. */
     @Test
     void readsFilesOfTheFirstVersionOfFormat2() throws IOException {
         Files.copy(Path.of("src/test/resources/formats/v0.1/identity-format-2"), temp.resolve("identity"));

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Writes files as a Pushgateway does, but with other numbers for the types, and with the further field of a fork. */
+/**
+ * Builds Pushgateway persistence files in Go's gob encoding. Unlike the Pushgateway, it uses different type IDs and
+ * adds a TTL field, as a fork does.
+ */
 public final class GobFiles {
     private static final int INT = 2;
     private static final int STRING = 6;
@@ -26,7 +29,7 @@ public final class GobFiles {
 
     private GobFiles() {}
 
-    /** A group with gauges of the value 1. Its push time is only in the timestamps of its families. */
+    /** Returns a group of gauges with the value 1. The file stores its push time only in the family timestamps. */
     public static PushgatewayGroup group(String job, long pushedAtSeconds, String... names) {
         List<MetricFamily> families = Stream.of(names)
                 .map(name -> MetricFamily.newBuilder()
@@ -63,7 +66,7 @@ public final class GobFiles {
                 .toByteArray();
     }
 
-    /** A file whose first key is a struct that contains itself. */
+    /** Returns a file whose first map key is a recursive struct, nested to the given depth. */
     static byte[] nested(int depth) {
         Out value = new Out().signed(GROUPS).unsigned(0, 1);
         IntStream.range(0, depth).forEach(level -> value.unsigned(1));

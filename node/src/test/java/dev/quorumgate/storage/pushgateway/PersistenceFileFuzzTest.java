@@ -6,8 +6,10 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
 
 /**
- * Goal: any bytes are refused in a short text, or give groups that can be pushed. Method: coverage-guided fuzzing with {@code JAZZER_FUZZ=1};
- * otherwise only the inputs in {@code PersistenceFileFuzzTestInputs}.
+ * Tests that arbitrary input is either rejected with a short message or parsed into groups that can be pushed.
+ *
+ * <p>{@code JAZZER_FUZZ=1} enables coverage-guided fuzzing. Otherwise only the inputs in
+ * {@code PersistenceFileFuzzTestInputs} run.
  */
 class PersistenceFileFuzzTest {
     @FuzzTest(maxDuration = "5m")

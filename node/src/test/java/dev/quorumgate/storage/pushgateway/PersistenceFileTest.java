@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The two real files come from Pushgateways that got a counter for {@code /job/j/i/1}, and refused a push to {@code /job/bad}. */
+/**
+ * Tests reading Pushgateway persistence files. The two fixtures come from real Pushgateways that accepted a counter for
+ * {@code /job/j/i/1} and rejected a push to {@code /job/bad}.
+ */
 class PersistenceFileTest {
     private static final int GROUP_BYTES_MAX = 1 << 16;
 

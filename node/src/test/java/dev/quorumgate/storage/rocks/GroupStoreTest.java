@@ -34,7 +34,10 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Goal: reading the store returns the view that was written, or an error. Method: seeded logs, real RocksDB. */
+/**
+ * Tests that loading the store returns either the state that was written or an error. Uses seeded random logs and a
+ * real RocksDB.
+ */
 @Tag("slow")
 class GroupStoreTest {
     private static final String CLUSTER = "c1";
@@ -42,7 +45,7 @@ class GroupStoreTest {
     @TempDir
     Path directory;
 
-    /** A member is replaced for damage. */
+    /** Distinguishes I/O errors from corruption, because a member with a corrupt store gets replaced. */
     @Test
     void anIoErrorIsNoDamage() throws IOException {
         Path gone = Files.createDirectories(directory.resolve("gone"));
@@ -130,7 +133,10 @@ class GroupStoreTest {
         }
     }
 
-    /** During an upgrade, a member of an earlier version may get such a snapshot. */
+    /**
+     * Checks backward compatibility: during an upgrade, a member running an older version may receive the store as a
+     * snapshot.
+     */
     @Test
     void aStoreWithoutAHistoryKeepsTheFirstFormat() throws Exception {
         fill(directory.resolve("live"), new RandomLog(1, 0).batches(20), directory.resolve("checkpoint"));
@@ -158,7 +164,7 @@ class GroupStoreTest {
                 .isEqualTo(3);
     }
 
-    /** RocksDB stops writes while two memtables are full, so this needs no wait for a flush. */
+    /** Does not wait for a flush, because RocksDB blocks writes while two memtables are full. */
     @Test
     void aSmallStoreKeepsFewWritesInMemory() throws IOException {
         String help = "x".repeat(100_000);
@@ -304,7 +310,9 @@ class GroupStoreTest {
                 .hasMessageContaining(directory.resolve("checkpoint").toString());
     }
 
-    /** Later commands depend on it, and no other record contains it. */
+    /**
+     * Corrupts each byte of the metadata record, whose content later commands depend on and no other record duplicates.
+     */
     @Test
     void detectsEachDamagedByteOfItsMetadata() throws Exception {
         fill(directory.resolve("live"), new RandomLog(5, 0).batches(40), directory.resolve("checkpoint"));
@@ -321,7 +329,7 @@ class GroupStoreTest {
         }
     }
 
-    /** The record as it is, or the one to put there. */
+    /** Returns the checkpoint's metadata record, after overwriting it with {@code replacement} if present. */
     private byte[] meta(Optional<byte[]> replacement) throws RocksDBException {
         try (Options options = RocksSettings.options();
                 RocksDB database =

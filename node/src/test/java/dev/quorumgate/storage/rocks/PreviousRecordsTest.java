@@ -16,9 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
-/** Goal: a store of the version before opens. Method: its records, kept here as bytes. */
+/** Tests that a store written by an older version still loads, using records embedded here as hex strings. */
 class PreviousRecordsTest {
-    /** Keys and values in turn: one group with one metric and a failure, before groups knew their sources. */
+    /**
+     * Alternating keys and values for one group with one metric and a failure, in the format that does not store the
+     * pushing hosts.
+     */
     private static final List<String> RECORDS = List.of(
             "01",
             "080112026331180320052803308080a8b1e39fe7cb1739e8c66afd672d2fab",
@@ -44,7 +47,7 @@ class PreviousRecordsTest {
 
     @Test
     void opensAStoreWithoutPushSources() throws Exception {
-        GroupStore.open(directory, "c1").close(); // loads the library
+        GroupStore.open(directory, "c1").close(); // loads the native library
         try (Options options = RocksSettings.options();
                 RocksDB database = RocksDB.open(options, directory.toString())) {
             for (int i = 0; i < RECORDS.size(); i += 2) {
@@ -53,7 +56,7 @@ class PreviousRecordsTest {
         }
 
         try (GroupStore store = GroupStore.open(directory, "c1")) {
-            StateView groups = store.load().groups(); // its hash is compared with the one in the records
+            StateView groups = store.load().groups(); // also verifies the stored state hash
 
             assertThat(groups.position().sequence()).isEqualTo(3);
             Group group = Objects.requireNonNull(groups.byKey().get(TestPushes.key("a", "zone", "eu")));
@@ -63,10 +66,13 @@ class PreviousRecordsTest {
         }
     }
 
-    /** It has no checksum, but it cannot be older than the rest. */
+    /**
+     * Checks that a metadata record without a checksum is still rejected if its sequence number is older than the other
+     * records.
+     */
     @Test
     void detectsAnOutdatedIndexRecord() throws Exception {
-        GroupStore.open(directory, "c1").close(); // loads the library
+        GroupStore.open(directory, "c1").close(); // loads the native library
         try (Options options = RocksSettings.options();
                 RocksDB database = RocksDB.open(options, directory.toString())) {
             for (int i = 0; i < RECORDS.size(); i += 2) {
