@@ -13,5 +13,5 @@
 <%-- The known labels and the known time are shown nearby, so they are not repeated. --%>
 !{var isBrief = fault.timeNanos() == knownNanos;}
 !{var failure = GroupRow.Failure.of(fault);}
-!{var where = JobRow.where(fault.host(), Optional.of(fault.key()), known);}
-@if(!where.isEmpty())${where}: @endif<span class="bad">${DisplayFormat.cut(failure.reason(), 300)}</span> <span class="muted">@if(!isBrief)· ${failure.title()} @template.time(frame = frame, time = failure.time())@endif@if(!isBrief && !failure.source().isEmpty()) from ${failure.source()}@endif</span>
+!{var where = JobRow.formatRunLocation(fault.host(), Optional.of(fault.key()), known);}
+@if(!where.isEmpty())${where}: @endif<span class="bad">${DisplayFormat.truncate(failure.reason(), 300)}</span> <span class="muted">@if(!isBrief)· ${failure.title()} @template.time(frame = frame, time = failure.time())@endif@if(!isBrief && !failure.source().isEmpty()) from ${failure.source()}@endif</span>

@@ -5,11 +5,11 @@
 @param PageLayout frame
 @param JobPage page
 !{var job = page.row().job();}
-!{var hasSeveral = page.hasSeveral();}
+!{var hasSeveral = page.hasMultipleChecks();}
 <section data-key="checks">
-<h2>@if(job.checkCount() > page.paging().total())${DisplayFormat.count(page.paging().total())} of @endif${DisplayFormat.count(job.checkCount(), "check")}@if(hasSeveral) <small>Checks with problems are listed first. Select a check to see only its runs.</small>@endif</h2>
-@if(!page.shared().isEmpty())
-<p class="applied" data-key="shared"><span class="muted">Shared labels:</span> @template.labels(labels = page.shared(), most = GroupsPage.VALUE_LENGTH_MAX)</p>
+<h2>@if(job.checkCount() > page.paging().total())${DisplayFormat.formatCount(page.paging().total())} of @endif${DisplayFormat.formatCount(job.checkCount(), "check")}@if(hasSeveral) <small>Checks with problems are listed first. Select a check to see only its runs.</small>@endif</h2>
+@if(!page.commonLabels().isEmpty())
+<p class="applied" data-key="shared"><span class="muted">Shared labels:</span> @template.labels(labels = page.commonLabels(), most = GroupsPage.VALUE_LENGTH_MAX)</p>
 @endif
 <div class="capped" data-key="table">
 <table class="list lines checks">
@@ -18,29 +18,29 @@
 <tbody>
 @for(var row : page.checks())
 !{var check = row.check();}
-<tr class="check" data-key="${row.key()}">
-<th scope="row" class="who mono"><a href="${hasSeveral ? page.link(row.id()) : null}" aria-current="${page.chosen().filter(row::equals).isPresent() ? "true" : null}">${row.title()}</a></th>
-<td class="mood">@template.state(next = row.next())</td>
+<tr class="check" data-key="${row.htmlId()}">
+<th scope="row" class="who mono"><a href="${hasSeveral ? page.checkUrl(row.id()) : null}" aria-current="${page.selectedCheck().filter(row::equals).isPresent() ? "true" : null}">${row.title()}</a></th>
+<td class="mood">@template.state(next = row.nextRun())</td>
 <td class="why">
-@if(row.next().isGuess())<span class="tag">learned</span> @endif
-@if(check.isSilent())<span class="tag warning">silent</span> <span class="warn">${check.explanation()}</span> @endif
-@if(check.flaky().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flaky().get().reason()}.</span> @endif
+@if(row.nextRun().isOverdueByLearnedInterval())<span class="tag">learned</span> @endif
+@if(check.hasMissedSharedSchedule())<span class="tag warning">silent</span> <span class="warn">${check.explanation()}</span> @endif
+@if(check.flapping().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flapping().get().reason()}.</span> @endif
 @if(check.failure().isPresent())
-@template.cause(frame = frame, fault = check.failure().get(), known = check.address().labels(), knownNanos = check.lastRunNanos())
+@template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels(), knownNanos = check.lastRunNanos())
 @endif
-@template.missing(frame = frame, next = row.next(), hasNeverRun = page.row().hasNeverRun())
+@template.missing(frame = frame, next = row.nextRun(), hasNeverRun = page.row().hasNeverRun())
 @if(check.runningSince().isPresent())
 <span>Running; it started @template.time(frame = frame, time = check.runningSince().get()).</span>
 @endif
 </td>
-@template.runcells(frame = frame, strip = row.strip(), lastRunNanos = check.lastRunNanos(), next = row.next())
+@template.runcells(frame = frame, strip = row.timeline(), lastRunNanos = check.lastRunNanos(), next = row.nextRun())
 @if(hasSeveral)
-<td class="end">@if(frame.mayDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retiring()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
+<td class="end">@if(frame.canDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retireUrl()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
 @endif
 </tr>
 @endfor
 </tbody>
 </table>
 </div>
-@template.paging(paging = page.paging(), address = page.address())
+@template.paging(paging = page.paging(), address = page.pagingBaseUrl())
 </section>

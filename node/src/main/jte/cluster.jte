@@ -7,9 +7,9 @@
 <h1>Cluster</h1>
 <dl class="tiles">
 <div><dt>Leader</dt><dd id="leader">@if(page.leader().isPresent())<span class="mono">${page.leader().get()}</span>@else<span class="bad">No leader</span>@endif</dd></div>
-<div><dt>Members online</dt><dd id="answering">${page.answering()}</dd></div>
+<div><dt>Members online</dt><dd id="answering">${page.formatReachableCount()}</dd></div>
 <div><dt>Served by</dt><dd class="mono">${page.node().self().name()}</dd></div>
-<div><dt>Term</dt><dd>${DisplayFormat.count(page.view().term())}</dd></div>
+<div><dt>Term</dt><dd>${DisplayFormat.formatCount(page.view().term())}</dd></div>
 <div><dt>Commit index</dt><dd>${page.commitIndex()}</dd></div>
 <div><dt>Local applied index</dt><dd id="applied">${page.appliedIndex()}</dd></div>
 </dl>
@@ -22,12 +22,12 @@
 <tr data-key="${member.member().id().toString()}">
 <th scope="row"><span class="mono name">${member.member().name()}</span>@if(member.isSelf()) <span class="tag">this node</span>@endif<span class="mono where">${member.member().raftAddress()}</span><span class="mono where">${member.member().adminAddress()}</span></th>
 <td>@if(member.isLeader())<span class="tag strong">leader</span>@else<span class="role">${member.role()}</span>@endif@if(member.isDrained()) <span class="tag warning">drained</span>@endif</td>
-<td class="health"><span class="dot ${member.mood()}"></span>@for(var alarm : member.alarms())<span class="tag error">${alarm.kind().name()}</span> @endfor${member.health()}</td>
-<td class="n">${member.lastContact()}</td>
-<td class="n">${member.lag()}</td>
-<td class="n">${member.applied()}</td>
-<td class="n">${member.groups()}</td>
-<td class="n" title="${member.disk()}">${member.diskFree()}</td>
+<td class="health"><span class="dot ${member.healthCssClass()}"></span>@for(var alarm : member.alarms())<span class="tag error">${alarm.kind().name()}</span> @endfor${member.describeHealth()}</td>
+<td class="n">${member.timeSinceLastContact()}</td>
+<td class="n">${member.replicationLag()}</td>
+<td class="n">${member.appliedIndex()}</td>
+<td class="n">${member.groupCount()}</td>
+<td class="n" title="${member.describeDiskCapacity()}">${member.diskFree()}</td>
 <td class="mono">${member.version()}</td>
 <td class="n">${member.uptime()}</td>
 </tr>

@@ -3,4 +3,4 @@
 @import java.time.Instant
 @param PageLayout frame
 @param Instant time
-<time class="ago ahead" datetime="${DisplayFormat.time(time)}" title="${DisplayFormat.time(time)}">${DisplayFormat.fromNow(time, frame.now())}</time>
+<time class="ago ahead" datetime="${DisplayFormat.formatTime(time)}" title="${DisplayFormat.formatTime(time)}">${DisplayFormat.formatRelativeTime(time, frame.now())}</time>

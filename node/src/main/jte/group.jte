@@ -5,11 +5,11 @@
 @param PageLayout frame
 @param GroupView group
 @template.layout(frame = frame, title = group.row().title(), content = @`
-<p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.job(group.row().key().job())}">Job page</a></p>
+<p class="crumb"><a href="groups">← All groups</a> · <a href="${Links.jobUrl(group.row().key().job())}">Job page</a></p>
 <div class="title">
 <h1>@template.labels(labels = group.row().labels(), most = 20000, search = "")</h1>
-@if(group.row().address().path().isPresent() && frame.mayDelete(group.row().key()))
-<button type="button" class="danger" data-script hidden data-delete="${group.row().address().path().get()}">Delete this group…</button>
+@if(group.row().links().path().isPresent() && frame.canDelete(group.row().key()))
+<button type="button" class="danger" data-script hidden data-delete="${group.row().links().path().get()}">Delete this group…</button>
 @endif
 </div>
 @template.opened(frame = frame, group = group)

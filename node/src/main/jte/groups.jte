@@ -8,36 +8,36 @@
 @param GroupsPage page
 @param String telemetryPath
 !{var filter = page.filter();}
-!{var found = page.found();}
+!{var found = page.resultPage();}
 @template.layout(frame = frame, title = "Groups", content = @`
-@if(page.stored() == 0 && filter.showsAll() && frame.notices().isEmpty())
+@if(page.storedGroupCount() == 0 && filter.isUnfiltered() && frame.notices().isEmpty())
 @template.first(frame = frame, telemetryPath = telemetryPath)
 @else
-@template.search(frame = frame, search = filter.search(), kept = filter.kept())
+@template.search(frame = frame, search = filter.search(), kept = filter.preservedParameters())
 @if(!page.jobs().isEmpty())
 @template.jobtable(frame = frame, rows = page.jobs())
 @endif
 @if(page.jobs().size() == 1)
-<p class="note" data-key="job"><a href="${Links.job(page.jobs().get(0).job().name())}">Show the checks, runs and output of this job</a></p>
+<p class="note" data-key="job"><a href="${Links.jobUrl(page.jobs().get(0).job().name())}">Show the checks, runs and output of this job</a></p>
 @endif
 @if(page.jobCount() > page.jobs().size())
-<p class="note" data-key="more"><a href="${Links.to("./", "q", filter.search(), "state", filter.isFailingOnly() ? "failing" : "")}">and ${DisplayFormat.count(page.jobCount() - page.jobs().size(), "more job")}</a></p>
+<p class="note" data-key="more"><a href="${Links.buildUrl("./", "q", filter.search(), "state", filter.isFailingOnly() ? "failing" : "")}">and ${DisplayFormat.formatCount(page.jobCount() - page.jobs().size(), "more job")}</a></p>
 @endif
 <div class="found" data-key="found">
 <p>
-@if(filter.showsAll())
-<strong>${DisplayFormat.count(found.total(), "group")}</strong>, ${DisplayFormat.count(page.series())} series
+@if(filter.isUnfiltered())
+<strong>${DisplayFormat.formatCount(found.total(), "group")}</strong>, ${DisplayFormat.formatCount(page.storedSeriesCount())} series
 @else
-<strong id="total">${DisplayFormat.count(found.total())}</strong> of ${DisplayFormat.count(page.stored(), "group")} ${filter.isFailingOnly() ? "failing" : "match"} <a href="groups" class="quiet-link">Show all</a>
+<strong id="total">${DisplayFormat.formatCount(found.total())}</strong> of ${DisplayFormat.formatCount(page.storedGroupCount(), "group")} ${filter.isFailingOnly() ? "failing" : "match"} <a href="groups" class="quiet-link">Show all</a>
 @endif
-@if(page.failing() > 0 && !filter.isFailingOnly())
-· <a class="bad" href="${filter.failingOnly()}">${DisplayFormat.count(page.failing())} failing</a>
+@if(page.failingCount() > 0 && !filter.isFailingOnly())
+· <a class="bad" href="${filter.failingOnlyUrl()}">${DisplayFormat.formatCount(page.failingCount())} failing</a>
 @endif
 </p>
 @if(found.total() > 0 && page.hasPermissionToDelete() && !filter.isFailingOnly())
-@if(page.mayDelete())
-<button type="button" class="danger" data-script hidden data-delete-all="${page.deleting()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + DisplayFormat.count(found.total())}…</button>
-@elseif(!filter.showsAll())
+@if(page.isDeletionEnabled())
+<button type="button" class="danger" data-script hidden data-delete-all="${page.deleteUrl()}" data-count="${Long.toString(found.total())}">${found.total() == 1 ? "Delete this group" : "Delete all " + DisplayFormat.formatCount(found.total())}…</button>
+@elseif(!filter.isUnfiltered())
 <p class="muted">To delete these groups, add a job to the search, or start the node with --web.enable-admin-api.</p>
 @endif
 @endif
@@ -46,23 +46,23 @@
 <div class="empty">
 @if(filter.isFailingOnly())
 <p>No matching group is failing.</p>
-@elseif(filter.showsAll())
+@elseif(filter.isUnfiltered())
 <p>There are no groups.</p>
 @else
-<p>No groups match “${DisplayFormat.cut(filter.search(), 200)}”.</p>
-<p class="muted"><code>name=value</code> searches grouping labels only. Enter just the value to search metric labels too. You can also search the <a href="${Links.to("refused", "q", filter.search())}">refused pushes</a> or the <a href="${Links.to("trash", "q", filter.search())}">trash</a>.</p>
+<p>No groups match “${DisplayFormat.truncate(filter.search(), 200)}”.</p>
+<p class="muted"><code>name=value</code> searches grouping labels only. Enter just the value to search metric labels too. You can also search the <a href="${Links.buildUrl("refused", "q", filter.search())}">refused pushes</a> or the <a href="${Links.buildUrl("trash", "q", filter.search())}">trash</a>.</p>
 @endif
 </div>
 @else
 <table class="list groups" data-key="groups">
-<caption class="unseen">Groups, ${DisplayFormat.count(found.before() + 1)} to ${DisplayFormat.count(found.before() + page.rows().size())} of ${DisplayFormat.count(found.total())}</caption>
+<caption class="unseen">Groups, ${DisplayFormat.formatCount(found.offset() + 1)} to ${DisplayFormat.formatCount(found.offset() + page.rows().size())} of ${DisplayFormat.formatCount(found.total())}</caption>
 <thead><tr>
 <th class="toggle"><span class="unseen">Open</span></th>
 @for(var column : GroupFilter.SORTED_COLUMNS)
-@if(column.isNumber())
+@if(column.isNumeric())
 <th scope="col" class="n">Metrics</th><th scope="col" class="n wide">Series</th>
 @endif
-<th scope="col" class="${column.isNumber() ? "n" : null}" aria-sort="${filter.ariaSort(column)}"><a href="${filter.sortedBy(column)}">${column.title()}@if(filter.isSortedBy(column))<span class="arrow" aria-hidden="true">${filter.ariaSort(column).equals("ascending") ? "↑" : "↓"}</span>@endif</a></th>
+<th scope="col" class="${column.isNumeric() ? "n" : null}" aria-sort="${filter.ariaSort(column)}"><a href="${filter.sortUrl(column)}">${column.title()}@if(filter.isSortedBy(column))<span class="arrow" aria-hidden="true">${filter.ariaSort(column).equals("ascending") ? "↑" : "↓"}</span>@endif</a></th>
 @endfor
 <th class="act"><span class="unseen">Actions</span></th>
 </tr></thead>
@@ -72,14 +72,14 @@
 @endfor
 </tbody>
 </table>
-@if(found.before() > 0 || found.nextCursor().isPresent())
+@if(found.offset() > 0 || found.nextCursor().isPresent())
 <nav class="paging" aria-label="More groups">
-@if(found.before() > 0)
-<a href="${filter.at(Optional.empty())}">First</a> <a rel="prev" href="${filter.at(found.previousCursor())}">← Previous</a>
+@if(found.offset() > 0)
+<a href="${filter.pageUrl(Optional.empty())}">First</a> <a rel="prev" href="${filter.pageUrl(found.previousCursor())}">← Previous</a>
 @endif
-<span class="muted">${DisplayFormat.count(found.before() + 1)}–${DisplayFormat.count(found.before() + page.rows().size())} of ${DisplayFormat.count(found.total())}</span>
+<span class="muted">${DisplayFormat.formatCount(found.offset() + 1)}–${DisplayFormat.formatCount(found.offset() + page.rows().size())} of ${DisplayFormat.formatCount(found.total())}</span>
 @if(found.nextCursor().isPresent())
-<a rel="next" href="${filter.at(found.nextCursor())}">Next →</a>
+<a rel="next" href="${filter.pageUrl(found.nextCursor())}">Next →</a>
 @endif
 </nav>
 @endif

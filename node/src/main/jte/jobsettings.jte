@@ -5,44 +5,44 @@
 @param PageLayout frame
 @param JobPage page
 @param JobPage.CheckRow subject
-!{var next = subject.next();}
-!{var ping = subject.pingLine(frame, "");}
+!{var next = subject.nextRun();}
+!{var ping = subject.buildPingCommand(frame, "");}
 <section class="settings" data-key="settings">
-<h2>Schedule@if(page.hasSeveral()) <small>of ${subject.title()}</small>@endif</h2>
+<h2>Schedule@if(page.hasMultipleChecks()) <small>of ${subject.title()}</small>@endif</h2>
 <dl class="pairs">
-<div><dt>Expected</dt><dd>${next.schedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().rule().map(number -> "rules#rule-" + number).orElse(null)}">${next.origin()}</a>@endif</dd></div>
+<div><dt>Expected</dt><dd>${next.describeSchedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().ruleNumber().map(number -> "rules#rule-" + number).orElse(null)}">${next.describeScheduleSource()}</a>@endif</dd></div>
 @if(next.expectation().isPresent())
-<div><dt>Grace period</dt><dd>${next.grace()}, ${next.graceOrigin()}${next.graceExtension()}</dd></div>
-@if(next.isRegular())
-<div><dt>Due</dt><dd>@template.local(time = next.due().expectedAt())</dd></div>
+<div><dt>Grace period</dt><dd>${next.formatGracePeriod()}, ${next.describeGraceSource()}${next.describeGraceExtension()}</dd></div>
+@if(next.hasRegularSchedule())
+<div><dt>Due</dt><dd>@template.local(time = next.dueTime().expectedAt())</dd></div>
 @endif
-<div><dt>Overdue after</dt><dd>@template.local(time = next.due().overdueAt())</dd></div>
+<div><dt>Overdue after</dt><dd>@template.local(time = next.dueTime().overdueAt())</dd></div>
 @endif
 </dl>
-@if(subject.check().description().isPresent())
-!{var stated = subject.check().description().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.instant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
+@if(subject.check().pingSettings().isPresent())
+!{var stated = subject.check().pingSettings().get();}
+<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.toInstant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())
-@template.copyable(base = frame.base(), text = ping.get(), what = "the command that reports a run")
-<p class="note">Put this line right after the job's command.@if(subject.check().description().isEmpty() && next.expectation().flatMap(known -> known.rule()).isEmpty()) To be notified of missed runs, add the job's interval to the URL, as in <code>?expected_every=1d</code>.@endif@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+@template.copyable(base = frame.baseUrl(), text = ping.get(), what = "the command that reports a run")
+<p class="note">Put this line right after the job's command.@if(subject.check().pingSettings().isEmpty() && next.expectation().flatMap(known -> known.ruleNumber()).isEmpty()) To be notified of missed runs, add the job's interval to the URL, as in <code>?expected_every=1d</code>.@endif@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
 @template.credentials(frame = frame)
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif
-@if(!page.advice().isEmpty() || page.row().job().suggestedRule().isPresent())
+@if(!page.collectAdvice().isEmpty() || page.row().job().suggestedRule().isPresent())
 <h2>Suggested settings</h2>
 @endif
-@for(var advice : page.advice())
+@for(var advice : page.collectAdvice())
 !{var first = advice.checks().get(0);}
-!{var line = first.pingLine(frame, advice.parameter());}
-<details class="extra advice" data-key="${advice.sentence()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.sentence()}</summary>
+!{var line = first.buildPingCommand(frame, advice.parameter());}
+<details class="extra advice" data-key="${advice.message()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.message()}</summary>
 @if(line.isPresent())
 !{var isForOne = advice.checks().size() == 1 && !advice.parameter().startsWith("run_labels");}
 @if(isForOne)
-<p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasSeveral()) of ${first.title()}@endif:</p>
-@template.copyable(base = frame.base(), text = line.get(), what = "the ping with this setting")
+<p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasMultipleChecks()) of ${first.title()}@endif:</p>
+@template.copyable(base = frame.baseUrl(), text = line.get(), what = "the ping with this setting")
 @else
 <%-- A line with the labels of one host, pasted on another, would report for the wrong one. --%>
 <p>Add <code>?${advice.parameter()}</code> to the ping URL on each host that runs this job.</p>

@@ -9,6 +9,6 @@
 <%-- With a search, each label is a link that adds it to that search. --%>
 <span class="labels">
 @for(var label : labels)
-<a class="label${label.name().equals("job") ? " job" : ""}" href="${search == null ? null : Links.narrowed(list, search, label)}">${DisplayFormat.label(label.name(), most)}=<span class="value">"${DisplayFormat.label(label.value(), most)}"</span></a>
+<a class="label${label.name().equals("job") ? " job" : ""}" href="${search == null ? null : Links.labelFilterUrl(list, search, label)}">${DisplayFormat.formatLabel(label.name(), most)}=<span class="value">"${DisplayFormat.formatLabel(label.value(), most)}"</span></a>
 @endfor
 </span>

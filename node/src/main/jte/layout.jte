@@ -21,18 +21,18 @@
 <div class="bar">
 <a class="brand" href="./"><svg class="mark" viewBox="0 0 20 20" aria-hidden="true"><path d="M10 4 4 15h12z"/><circle cx="10" cy="4" r="3"/><circle cx="4" cy="15" r="3"/><circle cx="16" cy="15" r="3"/></svg>Quorumgate</a>
 <nav aria-label="Pages">
-@for(var tab : frame.tabs())
+@for(var tab : frame.permittedTabs())
 <a href="${tab.href()}" aria-current="${tab == frame.tab() ? "page" : null}">${tab.title()}</a>
 @endfor
 </nav>
 <div class="standing">
-<a href="${frame.clusterLink()}" class="node" title="The node that served this page. Show the cluster."><span class="dot ${frame.mood()}"></span><span class="mono">${frame.node()}</span> <span class="muted">${frame.role()}</span></a>
+<a href="${frame.clusterLink()}" class="node" title="The node that served this page. Show the cluster."><span class="dot ${frame.severityCssClass()}"></span><span class="mono">${frame.nodeName()}</span> <span class="muted">${frame.role()}</span></a>
 <label class="refresh" data-script hidden><input type="checkbox" id="refresh" autocomplete="off" checked> Auto-refresh</label>
 <button type="button" id="theme" class="quiet" data-script hidden aria-label="Switch between the light and dark themes">◐</button>
 </div>
 </div>
 <%-- Above jobs, a healthy cluster would be taken for healthy jobs. --%>
-<p id="health" class="${frame.health().mood()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}" hidden="${frame.tab() == PageLayout.Tab.JOBS && frame.health().mood().equals("fine")}"><span class="dot ${frame.health().mood()}"></span><a href="${frame.clusterLink()}">${frame.health().sentence()}</a>
+<p id="health" class="${frame.health().cssClass()}" data-leader="${frame.health().hasLeader() ? "yes" : "no"}" hidden="${frame.tab() == PageLayout.Tab.JOBS && frame.health().cssClass().equals("fine")}"><span class="dot ${frame.health().cssClass()}"></span><a href="${frame.clusterLink()}">${frame.health().message()}</a>
 @if(!frame.health().nodes().isEmpty())
 <span class="online">Online:@for(var node : frame.health().nodes()) <a href="${node.href().orElse(null)}">${node.name()}</a>@endfor</span>
 @endif
@@ -40,7 +40,7 @@
 </header>
 <div id="notices" aria-live="polite" aria-relevant="additions">
 @for(var notice : frame.notices())
-<section class="notice ${notice.level().word()}" data-key="${notice.title()}"><strong>${notice.title()}</strong> ${notice.text()}</section>
+<section class="notice ${notice.level().cssClass()}" data-key="${notice.title()}"><strong>${notice.title()}</strong> ${notice.text()}</section>
 @endfor
 <section id="unreachable" class="notice error" data-own hidden></section>
 </div>

@@ -10,8 +10,8 @@
 @if(name.isEmpty())
 <p>A job URL must contain the job name: <code>job?name=some_job</code></p>
 @else
-<p>There is no job “${DisplayFormat.label(name, 200)}” that you have permission to view. A job appears after its first push or ping.</p>
-<p>If it was retired or deleted, the <a href="${Links.to("trash", "q", Links.jobTerm(name))}">trash</a> may still have it. You can also <a href="${Links.to("./", "q", SearchQuery.quoted(name))}">search for this name</a>, or look at its <a href="${Links.to("refused", "q", Links.jobTerm(name))}">refused pushes</a>.</p>
+<p>There is no job “${DisplayFormat.formatLabel(name, 200)}” that you have permission to view. A job appears after its first push or ping.</p>
+<p>If it was retired or deleted, the <a href="${Links.buildUrl("trash", "q", Links.jobSearchTerm(name))}">trash</a> may still have it. You can also <a href="${Links.buildUrl("./", "q", SearchQuery.quote(name))}">search for this name</a>, or look at its <a href="${Links.buildUrl("refused", "q", Links.jobSearchTerm(name))}">refused pushes</a>.</p>
 @endif
 <p><a href="./">All jobs</a></p>
 </div>

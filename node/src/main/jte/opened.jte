@@ -3,8 +3,8 @@
 @import dev.quorumgate.http.pages.view.GroupView
 @param PageLayout frame
 @param GroupView group
-!{var mayDelete = group.row().address().path().isPresent() && frame.mayDelete(group.row().key());}
-<section id="opened" class="opened" data-path="${mayDelete ? group.row().address().path().get() : null}">
+!{var mayDelete = group.row().links().path().isPresent() && frame.canDelete(group.row().key());}
+<section id="opened" class="opened" data-path="${mayDelete ? group.row().links().path().get() : null}">
 @if(group.lastFailure().isPresent())
 <div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.isRefusal() ? "The last push was rejected" : failure.title()).orElse("An earlier push was rejected")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
 @endif
@@ -15,24 +15,24 @@
 <div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
 @endif
 <dl class="facts">
-<div><dt>Last push</dt><dd>@if(group.row().pushed().isPresent())@template.time(frame = frame, time = group.row().pushed().get())@else never@endif</dd></div>
+<div><dt>Last push</dt><dd>@if(group.row().pushTime().isPresent())@template.time(frame = frame, time = group.row().pushTime().get())@else never@endif</dd></div>
 @if(!group.lastSource().isEmpty())
 <div><dt>Last PUT from</dt><dd class="mono">${group.lastSource()}</dd></div>
 @endif
-<div><dt>Metrics</dt><dd>${DisplayFormat.count(group.row().families())}</dd></div>
-<div><dt>Series</dt><dd>${DisplayFormat.count(group.row().size().series())}</dd></div>
-<div><dt>Size</dt><dd>${DisplayFormat.bytes(group.row().size().bytes())}</dd></div>
+<div><dt>Metrics</dt><dd>${DisplayFormat.formatCount(group.row().familyCount())}</dd></div>
+<div><dt>Series</dt><dd>${DisplayFormat.formatCount(group.row().size().series())}</dd></div>
+<div><dt>Size</dt><dd>${DisplayFormat.formatBytes(group.row().size().bytes())}</dd></div>
 @if(group.rules().isSum())
 <div><dt>Aggregation</dt><dd>each push adds to the totals</dd></div>
 @endif
 <div><dt>${group.row().isExpired() ? "Push time expires" : "Expires"}</dt><dd>@if(group.rules().expiry().isPresent())@template.due(frame = frame, time = group.rules().expiry().get())@else never@endif</dd></div>
 </dl>
-@for(var rule : group.rules().applied())
+@for(var rule : group.rules().appliedRules())
 <p class="applied"><a href="rules#rule-${rule.number()}">Rule ${rule.number()}</a> <code>${String.join(", ", rule.settings())}</code></p>
 @endfor
 <ul class="values times">
-@for(var time : group.times())
-<li title="${time.help()}"><a href="${frame.prometheus().map(url -> time.graph(url, group.row())).orElse(null)}">${time.name()}</a> <b>${time.series().get(0).value()}</b></li>
+@for(var time : group.timeFamilies())
+<li title="${time.help()}"><a href="${frame.prometheusUrl().map(url -> time.graphUrl(url, group.row())).orElse(null)}">${time.name()}</a> <b>${time.series().get(0).displayValue()}</b></li>
 @endfor
 </ul>
 @if(group.row().isExpired())
@@ -43,8 +43,8 @@
 @for(var family : group.families())
 @template.family(frame = frame, family = family, group = group.row(), open = group.isSmall(), mayDelete = mayDelete)
 @endfor
-@if(group.hiddenFamilies() > 0)
-<p class="muted">${DisplayFormat.count(group.hiddenFamilies(), "more metric")} not shown. <a href="${group.row().address().text()}">View all metrics as text</a></p>
+@if(group.omittedFamilyCount() > 0)
+<p class="muted">${DisplayFormat.formatCount(group.omittedFamilyCount(), "more metric")} not shown. <a href="${group.row().links().textFormatUrl()}">View all metrics as text</a></p>
 @endif
 @if(mayDelete && !group.families().isEmpty())
 <details class="extra" data-key="/series" data-script hidden><summary>Delete matching series</summary>
@@ -58,22 +58,22 @@
 @if(!group.text().isEmpty())
 @template.copyable(base = "", text = group.text(), what = "the exposition text")
 @endif
-<p class="muted">@if(!group.textIsWhole())This text is incomplete. @endif<a href="${group.row().address().text()}">${group.textIsWhole() ? "Open as plain text" : "Open the complete text"}</a>. Native histogram buckets cannot be shown in this format.</p>
+<p class="muted">@if(!group.isTextComplete())This text is incomplete. @endif<a href="${group.row().links().textFormatUrl()}">${group.isTextComplete() ? "Open as plain text" : "Open the complete text"}</a>. Native histogram buckets cannot be shown in this format.</p>
 </details>
 <details class="extra" data-key="/curl"><summary>Push and delete with curl</summary>
-@if(group.row().address().path().isPresent())
+@if(group.row().links().path().isPresent())
 @if(group.rules().isSum())
 <p>Add the values in a file to the totals:</p>
 @else
 <p>Replace the whole group with the contents of a file:</p>
-@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 -T metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that replaces the group")
+@template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -m 10 -T metrics.txt " + frame.baseUrl() + "/metrics" + group.row().links().path().get(), what = "the command that replaces the group")
 <p>Update only the metrics in the file:</p>
 @endif
-@template.copyable(base = frame.base(), text = frame.curl() + " -m 10 --data-binary @metrics.txt " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that pushes to the group")
+@template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -m 10 --data-binary @metrics.txt " + frame.baseUrl() + "/metrics" + group.row().links().path().get(), what = "the command that pushes to the group")
 <p>Report the end of a run, with its exit code:</p>
-@template.copyable(base = frame.base(), text = frame.pingLine(group.row().address().path().get(), ""), what = "the command that reports a run")
+@template.copyable(base = frame.baseUrl(), text = frame.buildPingCommand(group.row().links().path().get(), ""), what = "the command that reports a run")
 <p>Delete the group:</p>
-@template.copyable(base = frame.base(), text = frame.curl() + " -X DELETE " + frame.base() + "/metrics" + group.row().address().path().get(), what = "the command that deletes the group")
+@template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -X DELETE " + frame.baseUrl() + "/metrics" + group.row().links().path().get(), what = "the command that deletes the group")
 @template.credentials(frame = frame)
 @else
 <p class="muted">This group cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>

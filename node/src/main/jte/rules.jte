@@ -17,8 +17,8 @@
 <th scope="row" class="what"><strong>${row.number()}.</strong> <code>${row.selector()}</code>
 <ul class="values">@for(var setting : row.settings())<li><b>${setting}</b></li>@endfor</ul>
 </th>
-<td>@for(var limit : row.limits())<p class="${limit.used() >= limit.max() ? "bad" : null}">${DisplayFormat.count(limit.used())} of ${DisplayFormat.count(limit.max())} ${limit.unit()}<svg class="hbar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="8"/><rect class="fill" width="${limit.percent()}" height="8"/></svg></p>@endfor</td>
-<td class="n"><a href="${row.search()}">${DisplayFormat.count(row.groups(), "group")}</a></td>
+<td>@for(var limit : row.limits())<p class="${limit.used() >= limit.max() ? "bad" : null}">${DisplayFormat.formatCount(limit.used())} of ${DisplayFormat.formatCount(limit.max())} ${limit.unit()}<svg class="hbar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="8"/><rect class="fill" width="${limit.percentUsed()}" height="8"/></svg></p>@endfor</td>
+<td class="n"><a href="${row.matchingGroupsUrl()}">${DisplayFormat.formatCount(row.groupCount(), "group")}</a></td>
 </tr>
 @endfor
 </tbody>

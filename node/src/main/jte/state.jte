@@ -1,3 +1,3 @@
 @import dev.quorumgate.http.pages.view.JobRow
 @param JobRow.NextRun next
-<span class="state ${next.state().word()}${next.isGuess() ? " guess" : ""}">${next.state().word()}</span>
+<span class="state ${next.state().lowerCaseName()}${next.isOverdueByLearnedInterval() ? " guess" : ""}">${next.state().lowerCaseName()}</span>

@@ -10,7 +10,7 @@
 @for(var fact : page.build())
 <div><dt>${fact.name()}</dt><dd class="mono">${fact.value()}</dd></div>
 @endfor
-<div><dt>started</dt><dd>@template.time(frame = frame, time = page.startedAt())<span class="muted"> ${DisplayFormat.time(page.startedAt())}</span></dd></div>
+<div><dt>started</dt><dd>@template.time(frame = frame, time = page.startedAt())<span class="muted"> ${DisplayFormat.formatTime(page.startedAt())}</span></dd></div>
 </dl></section>
 <section><h2>Storage</h2><dl class="pairs">
 @for(var fact : page.storage())
@@ -24,7 +24,7 @@
 </dl></section>
 <section><h2>Endpoints</h2><ul class="links">
 @for(var link : page.links())
-<li><a href="${link.href()}">${link.title()}</a> <span class="muted">${link.text()}</span></li>
+<li><a href="${link.href()}">${link.title()}</a> <span class="muted">${link.description()}</span></li>
 @endfor
 </ul></section>
 </div>

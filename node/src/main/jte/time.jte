@@ -3,4 +3,4 @@
 @import java.time.Instant
 @param PageLayout frame
 @param Instant time
-<time class="ago" datetime="${DisplayFormat.time(time)}" title="${DisplayFormat.time(time)}">${DisplayFormat.ago(time, frame.now())}</time>
+<time class="ago" datetime="${DisplayFormat.formatTime(time)}" title="${DisplayFormat.formatTime(time)}">${DisplayFormat.formatAge(time, frame.now())}</time>

@@ -77,25 +77,25 @@ class ArchitectureTest {
     private static final List<String> PACKAGES =
             List.of("common", "metrics", "state", "storage", "cluster", "config", "gateway", "http", "admin", "app");
 
-    private static final String[] STATE_MACHINE = ours("state", "metrics.model", "metrics.sum", "common.tree");
+    private static final String[] STATE_MACHINE = packagePatterns("state", "metrics.model", "metrics.sum", "common.tree");
 
     /**
      * The state factories that any package may call, because each returns a consistent state view, a plain value, or a
      * preview of the rules.
      */
-    private static final Set<String> BUILDERS_FOR_READERS = Set.of(
-            "StateView.at",
-            "StateView.permitted",
-            "StateView.unloaded",
+    private static final Set<String> UNRESTRICTED_FACTORIES = Set.of(
+            "StateView.withAppliedIndex",
+            "StateView.filterByPermission",
+            "StateView.toLoadingPlaceholder",
             "Position.<init>",
             "Failure.<init>",
-            "ActiveRules.later",
-            "ActiveRules.replacedBy");
+            "ActiveRules.advanceClock",
+            "ActiveRules.withDocument");
 
     private static final int PACKAGE_FILES_MAX = 30;
 
     @Test
-    void thereAreTenTopLevelPackages() throws IOException {
+    void hasTenTopLevelPackages() throws IOException {
         try (Stream<Path> entries = Files.list(SOURCES)) {
             assertThat(entries.map(entry -> entry.getFileName().toString()))
                     .containsExactlyInAnyOrderElementsOf(PACKAGES);
@@ -103,12 +103,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void aPackageUsesOnlyThePackagesBeforeIt() {
+    void packagesDependOnlyOnLowerLayers() {
         for (int i = 1; i < PACKAGES.size(); i++) {
             noClasses()
-                    .that(resideInAnyPackage(ours(PACKAGES.subList(0, i).toArray(String[]::new))))
+                    .that(resideInAnyPackage(packagePatterns(PACKAGES.subList(0, i).toArray(String[]::new))))
                     .should()
-                    .dependOnClassesThat(resideInAnyPackage(ours(PACKAGES.get(i))))
+                    .dependOnClassesThat(resideInAnyPackage(packagePatterns(PACKAGES.get(i))))
                     .check(CLASSES);
         }
     }
@@ -118,7 +118,7 @@ class ArchitectureTest {
      * their view models.
      */
     @Test
-    void packagesFormNoCircle() {
+    void packagesHaveNoDependencyCycles() {
         SliceAssignment byPackage = new SliceAssignment() {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
@@ -140,28 +140,28 @@ class ArchitectureTest {
      * packages. A component changed anywhere else would not match the view's hash and indexes.
      */
     @Test
-    void onlyTheStateMachineAndTheStoreBuildThePartsOfAView() {
+    void onlyStateMachineAndStoreBuildStateViewComponents() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ours("state", "storage.rocks"))
+                .resideOutsideOfPackages(packagePatterns("state", "storage.rocks"))
                 .should()
                 .accessTargetWhere(
-                        describe("builds a part of a view", access -> buildsAPartOfAView(access.getTarget())))
+                        describe("builds a part of a view", access -> buildsStateViewComponent(access.getTarget())))
                 .check(CLASSES);
     }
 
     @Test
-    void onlyTheExecutorsUseADelta() {
+    void onlyExecutorsDependOnDeltaPackage() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        ours("state.apply", "state.delta", "state.entry", "state.exports", "state.restore"))
+                        packagePatterns("state.apply", "state.delta", "state.entry", "state.exports", "state.restore"))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(ours("state.delta")))
+                .dependOnClassesThat(resideInAnyPackage(packagePatterns("state.delta")))
                 .check(CLASSES);
     }
 
-    private static boolean buildsAPartOfAView(AccessTarget target) {
+    private static boolean buildsStateViewComponent(AccessTarget target) {
         JavaClass owner = target.getOwner();
         if (!Set.of("dev.quorumgate.state.view", "dev.quorumgate.state.runs", "dev.quorumgate.state.senders")
                         .contains(owner.getPackageName())
@@ -170,13 +170,13 @@ class ArchitectureTest {
         }
         boolean builds =
                 code.getRawReturnType().equals(owner) || code.getName().equals(JavaConstructor.CONSTRUCTOR_NAME);
-        return builds && !BUILDERS_FOR_READERS.contains(owner.getSimpleName() + "." + code.getName());
+        return builds && !UNRESTRICTED_FACTORIES.contains(owner.getSimpleName() + "." + code.getName());
     }
 
     @Test
-    void eachPackageIsSmallAndSaysWhatBelongsThere() throws IOException {
-        try (Stream<Path> all = Files.walk(SOURCES)) {
-            for (Path directory : all.filter(Files::isDirectory).skip(1).toList()) {
+    void everyPackageIsSmallAndDocumented() throws IOException {
+        try (Stream<Path> paths = Files.walk(SOURCES)) {
+            for (Path directory : paths.filter(Files::isDirectory).skip(1).toList()) {
                 assertThat(directory.resolve("package-info.java"))
                         .content()
                         .startsWith("/**")
@@ -192,10 +192,10 @@ class ArchitectureTest {
 
     /** Jazzer locates a fuzz test's inputs by package, and silently ignores misplaced inputs. */
     @Test
-    void theInputsOfAFuzzTestAreInItsPackage() throws IOException {
+    void fuzzInputsAreInSamePackageAsFuzzTest() throws IOException {
         Path resources = Path.of("src/test/resources");
-        try (Stream<Path> all = Files.walk(resources)) {
-            assertThat(all.map(path -> resources.relativize(path).toString()).filter(name -> name.endsWith("Inputs")))
+        try (Stream<Path> paths = Files.walk(resources)) {
+            assertThat(paths.map(path -> resources.relativize(path).toString()).filter(name -> name.endsWith("Inputs")))
                     .isNotEmpty()
                     .allSatisfy(name -> assertThat(Path.of("src/test/java", name.replaceFirst("Inputs$", ".java")))
                             .exists());
@@ -219,10 +219,10 @@ class ArchitectureTest {
             ch.qos.logback   ; app.logging
             io.prometheus    ; gateway.telemetry app
             """)
-    void aLibraryStaysInThePackagesThatAdaptIt(String library, String packages) {
+    void librariesAreConfinedToAdapterPackages(String library, String packages) {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ours(packages.split(" ")))
+                .resideOutsideOfPackages(packagePatterns(packages.split(" ")))
                 .should()
                 .dependOnClassesThat(resideInAPackage(library + ".."))
                 .check(CLASSES);
@@ -232,12 +232,12 @@ class ArchitectureTest {
      * RE2J is allowed because it bundles its Unicode tables, so a pattern matches identically on every Java version.
      */
     @Test
-    void theStateMachineUsesNoLibraryButRe2jAndProtobuf() {
+    void stateMachineUsesNoLibraryExceptRe2jAndProtobuf() {
         classes()
                 .that(resideInAnyPackage(STATE_MACHINE))
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(STATE_MACHINE)
-                        .or(resideInAnyPackage(ours("common.text", "proto.client")))
+                        .or(resideInAnyPackage(packagePatterns("common.text", "proto.client")))
                         .or(resideInAnyPackage(
                                 "java..", "org.jspecify..", "com.google.re2j..", "com.google.protobuf.."))
                         .or(describe(
@@ -247,11 +247,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void aBackupFileCanBeReadWithoutTheDatabaseAndTheState() {
+    void backupPackageDoesNotDependOnStoreOrState() {
         noClasses()
-                .that(resideInAnyPackage(ours("storage.backup")))
+                .that(resideInAnyPackage(packagePatterns("storage.backup")))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(ours("storage.rocks", "storage.codec", "state")))
+                .dependOnClassesThat(resideInAnyPackage(packagePatterns("storage.rocks", "storage.codec", "state")))
                 .check(CLASSES);
     }
 
@@ -260,7 +260,7 @@ class ArchitectureTest {
      * block on the disk.
      */
     @Test
-    void theMemberTableNeitherLogsNorCallsRaft() {
+    void memberReportsDoNotDependOnLoggingOrRaft() {
         noClasses()
                 .that()
                 .belongToAnyOf(MemberReports.class, MemberStatus.class)
@@ -271,11 +271,11 @@ class ArchitectureTest {
     }
 
     @Test
-    void theGatewayKnowsNoProtocol() {
+    void gatewayPackageDoesNotDependOnHttpOrGrpc() {
         noClasses()
-                .that(resideInAnyPackage(ours("gateway")))
+                .that(resideInAnyPackage(packagePatterns("gateway")))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(ours("http", "admin"))
+                .dependOnClassesThat(resideInAnyPackage(packagePatterns("http", "admin"))
                         .or(resideInAnyPackage(
                                 "io.javalin..", "jakarta..", "org.eclipse.jetty..", "java.net.http..", "io.grpc..")))
                 .check(CLASSES);
@@ -286,13 +286,13 @@ class ArchitectureTest {
      * only pass requests on.
      */
     @Test
-    void everyRouteIsKnownToJavalin() {
+    void noRouteBypassesJavalin() {
         classes()
                 .that(assignableTo(Request.Handler.class)
                         .or(assignableTo(Filter.class))
                         .or(assignableTo(Servlet.class)))
                 .should()
-                .haveNameMatching(".*\\.(Normalizer|KeepAliveLimit|PushQueueHandler)")
+                .haveNameMatching(".*\\.(RequestNormalizer|KeepAliveLimit|PushQueueHandler)")
                 .check(CLASSES);
         noClasses()
                 .that()
@@ -309,7 +309,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nodeApiShowsAllRoutes() {
+    void onlyNodeApiRegistersRoutes() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(NodeApi.class)
@@ -323,7 +323,7 @@ class ArchitectureTest {
 
     /** A second caller of {@code PushCommands} would duplicate the push path, with separate validation. */
     @Test
-    void onlyThePushServiceTurnsABodyIntoACommand() {
+    void onlyPushServiceBuildsPushCommands() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(PushService.class, PushCommands.class, ExportCommands.class)
@@ -334,9 +334,9 @@ class ArchitectureTest {
 
     /** An API with direct access to the log or the state machine would need separate validation and audit logging. */
     @Test
-    void thePortsRunNoCommandsThemselves() {
+    void httpAndAdminDoNotExecuteCommandsDirectly() {
         noClasses()
-                .that(resideInAnyPackage(ours("http", "admin")))
+                .that(resideInAnyPackage(packagePatterns("http", "admin")))
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(
@@ -345,9 +345,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void thePortsDeleteAndRestoreOnlyThroughTheDeletionService() {
+    void httpAndAdminDeleteAndRestoreOnlyViaDeletionService() {
         noClasses()
-                .that(resideInAnyPackage(ours("http", "admin")))
+                .that(resideInAnyPackage(packagePatterns("http", "admin")))
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(
@@ -360,12 +360,12 @@ class ArchitectureTest {
                         Command.Restore.class,
                         Command.RestoreSeries.class)
                 .orShould()
-                .callMethod(SeriesQuery.Found.class, "deletion")
+                .callMethod(SeriesQuery.Result.class, "deleteCommand")
                 .check(CLASSES);
     }
 
     @Test
-    void refusedPushesHaveOneEntrance() {
+    void refusedPushesAreRecordedOnlyViaRefusalRecorder() {
         noClasses()
                 .that()
                 .haveNameNotMatching(".*[.](RefusalRecorder|PushMonitor)")
@@ -406,8 +406,8 @@ class ArchitectureTest {
      * silently drop the call.
      */
     @Test
-    void defaultMethodsOnlyCallOtherMethodsOfTheirInterface() {
-        List<String> standIns = CLASSES.stream()
+    void defaultMethodsDelegateToSameInterface() {
+        List<String> stubMethods = CLASSES.stream()
                 .filter(type -> type.isInterface())
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> method.reflect().isDefault())
@@ -416,20 +416,20 @@ class ArchitectureTest {
                 .map(JavaMethod::getFullName)
                 .toList();
 
-        assertThat(standIns).isEmpty();
+        assertThat(stubMethods).isEmpty();
     }
 
     @Test
-    void onlyMainDependsOnTheCommandLine() {
+    void onlyAppPackageDependsOnCli() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ours("app", "admin.cli"))
+                .resideOutsideOfPackages(packagePatterns("app", "admin.cli"))
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(ours("admin.cli")))
+                .dependOnClassesThat(resideInAnyPackage(packagePatterns("admin.cli")))
                 .check(CLASSES);
     }
 
-    private static String[] ours(String... packages) {
+    private static String[] packagePatterns(String... packages) {
         return Stream.of(packages).map(name -> "dev.quorumgate." + name + "..").toArray(String[]::new);
     }
 }

@@ -16,15 +16,15 @@ public final class FreePorts {
      * The next port offset. It starts at a value derived from the process ID, so that parallel JVMs try different
      * ports.
      */
-    private static final AtomicInteger next =
+    private static final AtomicInteger nextOffset =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
     private FreePorts() {}
 
     /** Returns a free port that has not yet been allocated in this JVM. */
-    public static int take() {
-        for (int tried = 0; tried < COUNT; tried++) {
-            int port = LOWEST + Math.floorMod(next.getAndIncrement(), COUNT);
+    public static int allocate() {
+        for (int attempt = 0; attempt < COUNT; attempt++) {
+            int port = LOWEST + Math.floorMod(nextOffset.getAndIncrement(), COUNT);
             try (ServerSocket probe = new ServerSocket(port)) {
                 return probe.getLocalPort();
             } catch (IOException e) {

@@ -5,7 +5,7 @@ public final class Seeds {
     private Seeds() {}
 
     /** Returns the full seed count if the long tests are included, and the quick count otherwise. */
-    public static int count(int quick, int all) {
-        return "".equals(System.getProperty("tests.excluded")) ? all : quick;
+    public static int count(int quick, int full) {
+        return "".equals(System.getProperty("tests.excluded")) ? full : quick;
     }
 }

@@ -31,10 +31,10 @@ final class AggregationBench {
      * @param path maps a group number to the URL path after {@code /metrics/job/}
      * @param body derives the request body from the default body of ten gauges
      */
-    private record Senders(Subject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
-            implements Subject.WithOtherRequests {
+    private record CustomPushes(BenchSubject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
+            implements BenchSubject.Decorator {
         @Override
-        public byte[] push(int group, byte[] gauges) {
+        public byte[] buildPush(int group, byte[] gauges) {
             String text = body.apply(new String(gauges, StandardCharsets.US_ASCII));
             return ("PUT /metrics/job/" + path.apply(group) + " HTTP/1.1\r\nHost: bench\r\n"
                             + (sendKeys
@@ -46,36 +46,36 @@ final class AggregationBench {
         }
     }
 
-    static String run(Plan plan) throws Exception {
+    static String run(BenchPlan plan) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/aggregation"))) {
-            QuorumgateSubject node = QuorumgateSubject.start(run, 1, Setup.DEFAULT);
+            QuorumgateSubject node = QuorumgateSubject.start(run, 1, NodeSetup.DEFAULT);
             node.cluster().cli().applyRules("rules: [{match: 'job=~\"sum.*\"', aggregate: true}]");
             UnaryOperator<String> counters = gauges -> gauges.replace(" gauge\n", " counter\n");
-            IntFunction<String> ownGroup = group -> "batch/instance/host-" + group;
-            Map<String, Subject> kinds = new LinkedHashMap<>();
-            kinds.put("own groups", new Senders(node, ownGroup, counters, false));
-            kinds.put("one sum", new Senders(node, any -> "sum", counters, false));
-            kinds.put("one sum, with keys", new Senders(node, any -> "sum", counters, true));
-            kinds.put("one sum of a histogram", new Senders(node, any -> "sum", any -> histogram(), false));
-            kinds.put("Pushgateway, own groups", new Senders(PushgatewaySubject.start(run), ownGroup, counters, false));
-            Map<String, Subject> sizes = new LinkedHashMap<>();
-            sizes.put("one of 10 series", filled(node, 10));
-            sizes.put("one of 100,000 series", filled(node, MANY_SERIES));
-            return compare(plan, kinds) + "\n" + compare(plan, sizes);
+            IntFunction<String> perSenderPath = group -> "batch/instance/host-" + group;
+            Map<String, BenchSubject> workloads = new LinkedHashMap<>();
+            workloads.put("own groups", new CustomPushes(node, perSenderPath, counters, false));
+            workloads.put("one sum", new CustomPushes(node, any -> "sum", counters, false));
+            workloads.put("one sum, with keys", new CustomPushes(node, any -> "sum", counters, true));
+            workloads.put("one sum of a histogram", new CustomPushes(node, any -> "sum", any -> histogramBody(), false));
+            workloads.put("Pushgateway, own groups", new CustomPushes(PushgatewaySubject.start(run), perSenderPath, counters, false));
+            Map<String, BenchSubject> sizes = new LinkedHashMap<>();
+            sizes.put("one of 10 series", prefillSeries(node, 10));
+            sizes.put("one of 100,000 series", prefillSeries(node, MANY_SERIES));
+            return comparePushRates(plan, workloads) + "\n" + comparePushRates(plan, sizes);
         }
     }
 
     /** Measures each subject's push rate and CPU time per push. The first column is the reference for the ratios. */
-    static Table compare(Plan plan, Map<String, Subject> columns) throws Exception {
-        for (Subject subject : columns.values()) {
+    static Table comparePushRates(BenchPlan plan, Map<String, BenchSubject> columns) throws Exception {
+        for (BenchSubject subject : columns.values()) {
             plan.saturate(subject, NodeBench.WARM_UP_SECONDS / 3);
         }
         Table table =
                 new Table(columns.keySet().iterator().next(), columns.keySet().toArray(String[]::new));
         for (int round = 0; round < 3 * plan.rounds(); round++) {
-            for (Map.Entry<String, Subject> column : columns.entrySet()) {
+            for (Map.Entry<String, BenchSubject> column : columns.entrySet()) {
                 PushLoad.Result result =
-                        new PushLoad(column.getValue(), Plan.CLIENTS).run(Plan.CLIENTS, plan.seconds(ROUND_SECONDS));
+                        new PushLoad(column.getValue(), BenchPlan.CLIENTS).run(BenchPlan.CLIENTS, plan.scaleSeconds(ROUND_SECONDS));
                 table.add("pushes/s", column.getKey(), result.perSecond());
                 table.add("CPU for a push, µs", column.getKey(), result.cpuMicros());
             }
@@ -87,11 +87,11 @@ final class AggregationBench {
      * Stores a counter with the given number of series, and returns a subject whose pushes each increment a random
      * series.
      */
-    private static Subject filled(QuorumgateSubject node, int series) throws Exception {
+    private static BenchSubject prefillSeries(QuorumgateSubject node, int series) throws Exception {
         String job = "sum" + series;
         for (int first = 0; first < series; first += SERIES_PER_FILL) {
             String lines = IntStream.range(first, Math.min(series, first + SERIES_PER_FILL))
-                    .mapToObj(AggregationBench::counter)
+                    .mapToObj(AggregationBench::counterLine)
                     .collect(Collectors.joining());
             assertThat(node.cluster()
                             .leader()
@@ -100,16 +100,16 @@ final class AggregationBench {
                             .status())
                     .isEqualTo(200);
         }
-        return new Senders(
-                node, any -> job, any -> counter(ThreadLocalRandom.current().nextInt(series)), false);
+        return new CustomPushes(
+                node, any -> job, any -> counterLine(ThreadLocalRandom.current().nextInt(series)), false);
     }
 
-    private static String counter(int number) {
+    private static String counterLine(int number) {
         return "views_total{page=\"/articles/" + number + "\"} 1\n";
     }
 
     /** Returns a push body with one histogram that has the default buckets of the Prometheus client libraries. */
-    private static String histogram() {
+    private static String histogramBody() {
         return Stream.of("0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1", "2.5", "5", "10", "+Inf")
                 .map(bound -> "run_seconds_bucket{le=\"" + bound + "\"} 1\n")
                 .collect(Collectors.joining(

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 
 /** The entry point of {@code scripts/bench}. Runs the selected benchmarks and prints the results as Markdown tables. */
 public final class Bench {
-    private static final String AGAINST = "--against=";
+    private static final String AGAINST_FLAG = "--against=";
 
-    private static final List<String> USUAL = List.of(
+    private static final List<String> DEFAULT_BENCHMARKS = List.of(
             "--memory",
             "--burst",
             "--short",
@@ -20,59 +20,59 @@ public final class Bench {
             "--rates",
             "--node");
 
-    private static final List<String> COMPARED = List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
+    private static final List<String> BASELINE_BENCHMARKS = List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
 
     private Bench() {}
 
     /** Runs the benchmarks that the arguments select. {@code scripts/bench --help} lists the arguments. */
     public static void main(String[] arguments) throws Exception {
-        Plan plan = List.of(arguments).contains("--quick") ? Plan.QUICK : Plan.FULL;
-        double stolenBefore = ProcessFigures.stolenSeconds();
+        BenchPlan plan = List.of(arguments).contains("--quick") ? BenchPlan.QUICK : BenchPlan.FULL;
+        double stealBefore = ProcessStats.stealSeconds();
         Optional<Path> baseline = Stream.of(arguments)
-                .filter(each -> each.startsWith(AGAINST))
-                .map(each -> Path.of(each.substring(AGAINST.length())).toAbsolutePath())
+                .filter(each -> each.startsWith(AGAINST_FLAG))
+                .map(each -> Path.of(each.substring(AGAINST_FLAG.length())).toAbsolutePath())
                 .findFirst();
-        List<String> parts = Stream.of(arguments)
-                .filter(each -> !each.equals("--quick") && !each.startsWith(AGAINST))
+        List<String> benchmarks = Stream.of(arguments)
+                .filter(each -> !each.equals("--quick") && !each.startsWith(AGAINST_FLAG))
                 .toList();
-        List<String> usual = baseline.isPresent() ? COMPARED : USUAL;
-        for (String part : parts.isEmpty() ? usual : parts) {
-            System.out.println(run(part, plan, baseline));
+        List<String> defaults = baseline.isPresent() ? BASELINE_BENCHMARKS : DEFAULT_BENCHMARKS;
+        for (String benchmark : benchmarks.isEmpty() ? defaults : benchmarks) {
+            System.out.println(run(benchmark, plan, baseline));
         }
         System.out.printf(
                 "Steal time during this run: %.0f s. More than a few seconds distort the figures.%n",
-                ProcessFigures.stolenSeconds() - stolenBefore);
+                ProcessStats.stealSeconds() - stealBefore);
     }
 
     /**
      * Returns the setups for this checkout, followed by the baseline version of each {@code compared} setup if a
      * baseline is given.
      */
-    private static List<Setup> columns(List<Setup> own, Optional<Path> baseline, List<Setup> compared) {
-        return Stream.concat(own.stream(), compared.stream().flatMap(setup -> baseline.map(setup::of).stream()))
+    private static List<NodeSetup> withBaseline(List<NodeSetup> current, Optional<Path> baseline, List<NodeSetup> compared) {
+        return Stream.concat(current.stream(), compared.stream().flatMap(setup -> baseline.map(setup::forBaseline).stream()))
                 .toList();
     }
 
-    private static Object run(String part, Plan plan, Optional<Path> baseline) throws Exception {
-        List<Setup> usual = List.of(Setup.DEFAULT);
-        List<Setup> profiles = List.of(Setup.DEFAULT, Setup.THROUGHPUT);
-        return switch (part) {
+    private static Object run(String benchmark, BenchPlan plan, Optional<Path> baseline) throws Exception {
+        List<NodeSetup> defaults = List.of(NodeSetup.DEFAULT);
+        List<NodeSetup> profiles = List.of(NodeSetup.DEFAULT, NodeSetup.THROUGHPUT);
+        return switch (benchmark) {
             case "--memory" -> MemoryBench.run(plan);
-            case "--burst" -> new BurstBench(plan, columns(Setup.ALL, baseline, usual)).run();
-            case "--short" -> new ShortLoadBench(plan, columns(usual, baseline, usual)).run();
-            case "--secured" -> new SecuredBench(plan, columns(usual, baseline, usual)).run();
+            case "--burst" -> new BurstBench(plan, withBaseline(NodeSetup.ALL, baseline, defaults)).run();
+            case "--short" -> new ShortLoadBench(plan, withBaseline(defaults, baseline, defaults)).run();
+            case "--secured" -> new SecuredBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--restart" -> RestartBench.run(plan);
-            case "--cluster" -> new ClusterBench(plan, Setup.DEFAULT).run();
-            case "--warm-up" -> new ClusterBench(plan, Setup.DEFAULT).warmUp();
-            case "--throughput" -> new ClusterBench(plan, Setup.THROUGHPUT).warmUp();
-            case "--rates" -> new NodeBench(plan).rates(columns(profiles, baseline, profiles));
+            case "--cluster" -> new ClusterBench(plan, NodeSetup.DEFAULT).run();
+            case "--warm-up" -> new ClusterBench(plan, NodeSetup.DEFAULT).measureWarmUp();
+            case "--throughput" -> new ClusterBench(plan, NodeSetup.THROUGHPUT).measureWarmUp();
+            case "--rates" -> new NodeBench(plan).measurePushRates(withBaseline(profiles, baseline, profiles));
             case "--node" -> new NodeBench(plan).run();
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);
-            case "--old-runs" -> new OldRunsBench(plan, columns(usual, baseline, usual)).run();
+            case "--old-runs" -> new OldRunsBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--failover" -> FailoverBench.run(plan);
             case "--growth" -> GrowthBench.run(plan);
-            default -> throw new IllegalArgumentException("unknown argument: " + part);
+            default -> throw new IllegalArgumentException("unknown argument: " + benchmark);
         };
     }
 }

@@ -16,35 +16,35 @@ final class ClusterBench {
     private static final double COLD_SECONDS = 10;
     private static final double EARLY_SECONDS = 30;
     private static final double WARM_SECONDS = 180;
-    private final Plan plan;
-    private final Setup setup;
-    private final String ours;
+    private final BenchPlan plan;
+    private final NodeSetup setup;
+    private final String quorumgateColumn;
     private final Table table;
 
-    ClusterBench(Plan plan, Setup setup) {
+    ClusterBench(BenchPlan plan, NodeSetup setup) {
         this.plan = plan;
         this.setup = setup;
-        this.ours = setup.column(3);
-        this.table = new Table("etcd", ours, "etcd");
+        this.quorumgateColumn = setup.columnTitle(3);
+        this.table = new Table("etcd", quorumgateColumn, "etcd");
     }
 
     Table run() throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/three"))) {
-            QuorumgateSubject nodes = onThisDisk(run);
+            QuorumgateSubject nodes = measureOnLocalDisk(run);
             try (TestRun slow = new TestRun(Path.of("bench/slow"))) {
-                Subject etcd = EtcdSubject.start(slow, SlowDisk.prefix(SLOW_SYNC));
-                cold("slow disk, ", "etcd", etcd);
-                slowDown(slow, nodes);
-                new Pair(plan, table, nodes, etcd).pushes("slow disk, warm");
+                BenchSubject etcd = EtcdSubject.start(slow, SlowDisk.commandPrefix(SLOW_SYNC));
+                measureColdRate("slow disk, ", "etcd", etcd);
+                slowDownDisks(slow, nodes);
+                new PairedComparison(plan, table, nodes, etcd).measurePushes("slow disk, warm");
             }
         }
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
-            Subject nodes = QuorumgateSubject.start(run, 3, setup);
-            slowDown(run, nodes);
-            cold("slow disk, ", ours, nodes);
+            BenchSubject nodes = QuorumgateSubject.start(run, 3, setup);
+            slowDownDisks(run, nodes);
+            measureColdRate("slow disk, ", quorumgateColumn, nodes);
         }
-        shareOfWarmRate("");
-        shareOfWarmRate("slow disk, ");
+        addColdToWarmRatio("");
+        addColdToWarmRatio("slow disk, ");
         return table;
     }
 
@@ -52,64 +52,64 @@ final class ClusterBench {
      * Delays the fsync calls of the nodes. Only the Raft log thread is traced, because running the whole JVM under
      * strace would slow all other threads too.
      */
-    private static void slowDown(TestRun run, Subject nodes) throws IOException, InterruptedException {
+    private static void slowDownDisks(TestRun run, BenchSubject nodes) throws IOException, InterruptedException {
         for (long pid : nodes.pids()) {
             SlowDisk.attach(run, pid, SLOW_SYNC);
         }
     }
 
     /** Measures how the push rate grows under load, and skips the slow-disk scenarios. */
-    Table warmUp() throws IOException, InterruptedException {
+    Table measureWarmUp() throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/three"))) {
-            onThisDisk(run);
+            measureOnLocalDisk(run);
         }
         return table;
     }
 
-    private void shareOfWarmRate(String condition) {
+    private void addColdToWarmRatio(String condition) {
         for (String column : table.columns()) {
             table.add(
-                    "%sfirst %.0f s, %% of the warm rate".formatted(condition, plan.seconds(COLD_SECONDS)),
+                    "%sfirst %.0f s, %% of the warm rate".formatted(condition, plan.scaleSeconds(COLD_SECONDS)),
                     column,
                     100
-                            * table.median(coldRow(condition), column)
+                            * table.median(coldRowTitle(condition), column)
                             / table.median("pushes/s, " + condition + "warm", column));
         }
     }
 
     /** Measures both clusters on the local disk, and returns the warmed-up Quorumgate nodes. */
-    private QuorumgateSubject onThisDisk(TestRun ofNodes) throws IOException, InterruptedException {
+    private QuorumgateSubject measureOnLocalDisk(TestRun nodesRun) throws IOException, InterruptedException {
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
-            Subject etcd = EtcdSubject.start(run, List.of());
+            BenchSubject etcd = EtcdSubject.start(run, List.of());
             plan.saturate(etcd, COLD_SECONDS); // warms up the load generator's JVM
         }
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
-            Subject etcd = EtcdSubject.start(run, List.of());
-            cold("", "etcd", etcd);
-            QuorumgateSubject nodes = QuorumgateSubject.start(ofNodes, 3, setup);
-            cold("", ours, nodes);
+            BenchSubject etcd = EtcdSubject.start(run, List.of());
+            measureColdRate("", "etcd", etcd);
+            QuorumgateSubject nodes = QuorumgateSubject.start(nodesRun, 3, setup);
+            measureColdRate("", quorumgateColumn, nodes);
             plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
             // One continuous round per cluster. Alternating short rounds would give the JIT compilers extra time while
             // etcd is measured.
-            String early = "pushes/s, after %.0f s of load".formatted(plan.seconds(EARLY_SECONDS));
-            table.add(early, ours, plan.saturate(nodes, COLD_SECONDS).perSecond());
+            String earlyRow = "pushes/s, after %.0f s of load".formatted(plan.scaleSeconds(EARLY_SECONDS));
+            table.add(earlyRow, quorumgateColumn, plan.saturate(nodes, COLD_SECONDS).perSecond());
             plan.saturate(nodes, WARM_SECONDS - EARLY_SECONDS - COLD_SECONDS);
-            table.add(early, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
-            Pair pair = new Pair(plan, table, nodes, etcd);
-            pair.pushes("warm");
-            if (setup.equals(Setup.DEFAULT)) {
-                pair.idle();
+            table.add(earlyRow, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
+            PairedComparison pair = new PairedComparison(plan, table, nodes, etcd);
+            pair.measurePushes("warm");
+            if (setup.equals(NodeSetup.DEFAULT)) {
+                pair.measureIdleCpu();
             }
             return nodes;
         }
     }
 
-    private void cold(String condition, String column, Subject subject) throws IOException, InterruptedException {
+    private void measureColdRate(String condition, String column, BenchSubject subject) throws IOException, InterruptedException {
         table.add(
-                coldRow(condition), column, plan.saturate(subject, COLD_SECONDS).perSecond());
+                coldRowTitle(condition), column, plan.saturate(subject, COLD_SECONDS).perSecond());
     }
 
-    private String coldRow(String condition) {
-        return "pushes/s, %sfirst %.0f s".formatted(condition, plan.seconds(COLD_SECONDS));
+    private String coldRowTitle(String condition) {
+        return "pushes/s, %sfirst %.0f s".formatted(condition, plan.scaleSeconds(COLD_SECONDS));
     }
 }

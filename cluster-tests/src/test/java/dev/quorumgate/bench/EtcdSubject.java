@@ -22,15 +22,15 @@ import javax.net.SocketFactory;
  * so that all benchmarked servers use the same client.
  */
 record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes, SocketFactory sockets)
-        implements Subject {
+        implements BenchSubject {
     private static final String URL = "http://127.0.0.1:";
 
     /** Starts three members, prepending {@code prefix} to each member's command line. */
-    static Subject start(TestRun run, List<String> prefix) throws IOException, InterruptedException {
-        return startEach(run, Collections.nCopies(3, prefix));
+    static BenchSubject start(TestRun run, List<String> prefix) throws IOException, InterruptedException {
+        return startWithPrefixes(run, Collections.nCopies(3, prefix));
     }
 
-    static EtcdSubject startEach(TestRun run, List<List<String>> prefixes) throws IOException, InterruptedException {
+    static EtcdSubject startWithPrefixes(TestRun run, List<List<String>> prefixes) throws IOException, InterruptedException {
         return start(run, prefixes, URL, List.of(), SocketFactory.getDefault());
     }
 
@@ -38,7 +38,7 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
      * Starts members that use TLS with clients, and mutual TLS with each other. The {@code tls} directory contains
      * their certificate.
      */
-    static Subject startWithTls(TestRun run, Path tls)
+    static BenchSubject startWithTls(TestRun run, Path tls)
             throws IOException, InterruptedException, GeneralSecurityException {
         List<String> flags = List.of(
                 "--cert-file=" + tls.resolve("tls.crt"),
@@ -52,24 +52,24 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
                 Collections.nCopies(3, List.of()),
                 "https://127.0.0.1:",
                 flags,
-                Subject.trusting(tls.resolve("ca.crt")));
+                BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt")));
     }
 
     private static EtcdSubject start(
             TestRun run, List<List<String>> prefixes, String url, List<String> flags, SocketFactory sockets)
             throws IOException, InterruptedException {
-        List<Integer> peerPorts = List.of(FreePorts.take(), FreePorts.take(), FreePorts.take());
+        List<Integer> peerPorts = List.of(FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
         String members = String.join(
                 ",",
                 peerPorts.stream()
                         .map(port -> "etcd-" + port + "=" + url + port)
                         .toList());
-        String program = ClientTools.peer("etcd").toString();
+        String program = ClientTools.fetchProgram("etcd").toString();
         List<InetSocketAddress> addresses = new ArrayList<>();
         List<NodeProcess> processes = new ArrayList<>();
         for (int peerPort : peerPorts) {
             String name = "etcd-" + peerPort;
-            int port = FreePorts.take();
+            int port = FreePorts.allocate();
             List<String> command = new ArrayList<>(prefixes.get(processes.size()));
             command.addAll(List.of(
                     program,
@@ -82,9 +82,9 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
                     "--initial-cluster=" + members,
                     "--log-level=error"));
             command.addAll(flags);
-            NodeProcess process = run.process(name, command);
+            NodeProcess process = run.newProcess(name, command);
             process.start();
-            addresses.add(Subject.loopback(port));
+            addresses.add(BenchSubject.loopback(port));
             processes.add(process);
         }
         EtcdSubject subject = new EtcdSubject(addresses, processes, sockets);
@@ -93,7 +93,7 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
     }
 
     /** Returns the leader's index in {@code addresses} and {@code processes}. */
-    int leader() throws IOException, InterruptedException {
+    int findLeaderIndex() throws IOException, InterruptedException {
         for (int i = 0; i < addresses.size(); i++) {
             if (new Gateway(URI.create(URL + addresses.get(i).getPort()))
                     .get("/metrics")
@@ -111,10 +111,10 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
     }
 
     @Override
-    public byte[] push(int group, byte[] body) {
+    public byte[] buildPush(int group, byte[] body) {
         Base64.Encoder base64 = Base64.getEncoder();
         String json = "{\"key\":\"" + base64.encodeToString(("batch/host-" + group).getBytes(StandardCharsets.US_ASCII))
                 + "\",\"value\":\"" + base64.encodeToString(body) + "\"}";
-        return RawHttp.withBody("POST", "/v3/kv/put", json.getBytes(StandardCharsets.US_ASCII));
+        return RawHttp.buildRequest("POST", "/v3/kv/put", json.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -2,7 +2,7 @@ package dev.quorumgate.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.faults.Election;
+import dev.quorumgate.clustertests.faults.ElectionScenario;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -21,24 +21,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 
-/** Measures the time from each {@link Election} event to the first stored write, for three nodes and for etcd. */
+/** Measures the time from each {@link ElectionScenario} event to the first stored write, for three nodes and for etcd. */
 final class FailoverBench {
-    private static final String OURS = Setup.DEFAULT.column(3);
+    private static final String QUORUMGATE_COLUMN = NodeSetup.DEFAULT.columnTitle(3);
     private static final long ATTEMPT_MILLIS = 200;
     private static final byte[] BODY = "m 1\n".getBytes(StandardCharsets.UTF_8);
 
     private FailoverBench() {}
 
-    static Table run(Plan plan) throws Exception {
-        Table table = new Table("etcd", OURS, "etcd");
+    static Table run(BenchPlan plan) throws Exception {
+        Table table = new Table("etcd", QUORUMGATE_COLUMN, "etcd");
         try (TestRun run = new TestRun(Path.of("bench/failover"))) {
             FaultyDisks disks = FaultyDisks.create(run);
             QuorumgateSubject nodes = QuorumgateSubject.start(
-                    disks.under(run.cluster()), Setup.DEFAULT.launcher(), SocketFactory.getDefault());
+                    disks.installIn(run.cluster()), NodeSetup.DEFAULT.launcher(), SocketFactory.getDefault());
             for (int round = 0; round < plan.rounds(); round++) {
-                for (Election election : Election.ALL) {
-                    table.add(election + ", s", OURS, measure(election, nodes, disks));
-                    if (election.event() != Election.Event.LEADER_DRAINED) {
+                for (ElectionScenario election : ElectionScenario.ALL) {
+                    table.add(election + ", s", QUORUMGATE_COLUMN, measureQuorumgate(election, nodes, disks));
+                    if (election.event() != ElectionScenario.Event.LEADER_DRAINED) {
                         table.add(election + ", s", "etcd", measureEtcd(election));
                     }
                 }
@@ -47,19 +47,19 @@ final class FailoverBench {
         return table;
     }
 
-    private static double measure(Election election, QuorumgateSubject subject, FaultyDisks disks) throws Exception {
+    private static double measureQuorumgate(ElectionScenario election, QuorumgateSubject subject, FaultyDisks disks) throws Exception {
         TestCluster cluster = subject.cluster();
         List<ClusterNode> nodes = new ArrayList<>(cluster.followers());
         nodes.add(0, cluster.leader());
         for (int i = 0; i < nodes.size(); i++) {
             disks.slowDown(nodes.get(i), Duration.ofMillis(election.syncMillis().get(i)));
         }
-        TimeUnit.SECONDS.sleep(Election.SETTLING.toSeconds());
+        TimeUnit.SECONDS.sleep(ElectionScenario.SETTLING_TIME.toSeconds());
 
-        long begun = System.nanoTime();
-        election.cause(nodes, cluster.cli());
+        long startNanos = System.nanoTime();
+        election.trigger(nodes, cluster.cli());
         double seconds =
-                (firstWrite(subject, Subject.loopback(nodes.get(2).address().httpPort())) - begun) / 1e9;
+                (awaitFirstWrite(subject, BenchSubject.loopback(nodes.get(2).address().httpPort())) - startNanos) / 1e9;
 
         for (ClusterNode node : nodes) {
             disks.heal(node);
@@ -73,24 +73,24 @@ final class FailoverBench {
      * Returns etcd's failover time in seconds. The disks are slow from startup, so a single slow member takes longest
      * to start and becomes a follower.
      */
-    private static double measureEtcd(Election election) throws Exception {
+    private static double measureEtcd(ElectionScenario election) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/failover-etcd"))) {
             List<List<String>> prefixes = new ArrayList<>();
             for (int millis : election.syncMillis()) {
                 prefixes.add(SlowDisk.prefixForAllSyncs(Duration.ofMillis(millis)));
             }
-            EtcdSubject etcd = EtcdSubject.startEach(run, prefixes);
-            firstWrite(etcd, etcd.addresses().get(0));
-            int leader = etcd.leader();
+            EtcdSubject etcd = EtcdSubject.startWithPrefixes(run, prefixes);
+            awaitFirstWrite(etcd, etcd.addresses().get(0));
+            int leader = etcd.findLeaderIndex();
             assertThat(election.syncMillis().get(leader))
                     .as("the fsync latency of etcd's leader")
                     .isEqualTo(election.syncMillis().get(0));
             List<NodeProcess> leaderFirst = new ArrayList<>(etcd.processes());
             Collections.swap(leaderFirst, 0, leader);
 
-            long begun = System.nanoTime();
-            election.kill(leaderFirst);
-            return (firstWrite(etcd, etcd.addresses().get(leader == 0 ? 2 : 0)) - begun) / 1e9;
+            long startNanos = System.nanoTime();
+            election.killOrRestart(leaderFirst);
+            return (awaitFirstWrite(etcd, etcd.addresses().get(leader == 0 ? 2 : 0)) - startNanos) / 1e9;
         }
     }
 
@@ -98,11 +98,11 @@ final class FailoverBench {
      * Retries a write until it succeeds, and returns the {@link System#nanoTime} of the success. Attempts overlap,
      * because an early attempt may hang.
      */
-    private static long firstWrite(Subject subject, InetSocketAddress address) throws Exception {
+    private static long awaitFirstWrite(BenchSubject subject, InetSocketAddress address) throws Exception {
         CompletableFuture<Long> stored = new CompletableFuture<Long>().orTimeout(2, TimeUnit.MINUTES);
         Runnable attempt = () -> {
             try (RawHttp http = new RawHttp(address, subject.sockets())) {
-                if (http.send(subject.push(0, BODY)).status() == 200) {
+                if (http.send(subject.buildPush(0, BODY)).status() == 200) {
                     stored.complete(System.nanoTime());
                 }
             } catch (IOException e) {

@@ -23,18 +23,18 @@ final class NodeBench {
     private static final String UNCHECKED = "Pushgateway, no checks";
     private static final String CHECKED = "Pushgateway, defaults";
 
-    private final Plan plan;
+    private final BenchPlan plan;
 
-    NodeBench(Plan plan) {
+    NodeBench(BenchPlan plan) {
         this.plan = plan;
     }
 
     /** Measures the push rate of each setup, and of a Pushgateway with and without its consistency check. */
-    Table rates(List<Setup> setups) throws Exception {
-        try (SideBySide nodes = new SideBySide();
+    Table measurePushRates(List<NodeSetup> setups) throws Exception {
+        try (ConcurrentClusters nodes = new ConcurrentClusters();
                 TestRun run = new TestRun(Path.of("bench/one"))) {
-            Map<String, Subject> subjects = nodes.start(setups, 1);
-            for (Subject node : subjects.values()) {
+            Map<String, BenchSubject> subjects = nodes.start(setups, 1);
+            for (BenchSubject node : subjects.values()) {
                 plan.saturate(node, WARM_UP_SECONDS);
             }
             subjects.put(UNCHECKED, PushgatewaySubject.start(run));
@@ -42,57 +42,57 @@ final class NodeBench {
                     UNCHECKED,
                     Stream.concat(subjects.keySet().stream(), Stream.of(CHECKED))
                             .toArray(String[]::new));
-            for (int round = 0; round < Pair.ROUNDS_FACTOR * plan.rounds(); round++) {
-                for (Map.Entry<String, Subject> each : subjects.entrySet()) {
+            for (int round = 0; round < PairedComparison.ROUNDS_FACTOR * plan.rounds(); round++) {
+                for (Map.Entry<String, BenchSubject> column : subjects.entrySet()) {
                     table.add(
                             RATE,
-                            each.getKey(),
-                            plan.saturate(each.getValue(), Pair.ROUND_SECONDS).perSecond());
+                            column.getKey(),
+                            plan.saturate(column.getValue(), PairedComparison.ROUND_SECONDS).perSecond());
                 }
             }
             // With the consistency check, a push takes seconds, so there is one long round. Latency grows with the
             // number of stored groups.
-            Subject checked = PushgatewaySubject.startWithDefaults(run);
-            new PushLoad(checked, plan.groups(1_000)).fill(Plan.CLIENTS);
+            BenchSubject checked = PushgatewaySubject.startWithDefaults(run);
+            new PushLoad(checked, plan.scaleCount(1_000)).createGroups(BenchPlan.CLIENTS);
             table.add(RATE, CHECKED, plan.saturate(checked, CHECKED_SECONDS).perSecond());
             return table;
         }
     }
 
     String run() throws Exception {
-        Table table = new Table(UNCHECKED, Setup.DEFAULT.column(1), UNCHECKED);
+        Table table = new Table(UNCHECKED, NodeSetup.DEFAULT.columnTitle(1), UNCHECKED);
         Table tls = new Table("1 node, HTTP", "1 node, HTTPS", "1 node, HTTP");
         try (TestRun run = new TestRun(Path.of("bench/one"))) {
-            Subject node = QuorumgateSubject.start(run, 1, Setup.DEFAULT);
+            BenchSubject node = QuorumgateSubject.start(run, 1, NodeSetup.DEFAULT);
             plan.saturate(node, WARM_UP_SECONDS);
             try (TestRun secured = new TestRun(Path.of("bench/tls"))) {
-                Subject https = QuorumgateSubject.startWithTls(secured);
+                BenchSubject https = QuorumgateSubject.startWithTls(secured);
                 plan.saturate(https, WARM_UP_SECONDS);
-                new Pair(plan, tls, https, node).pushes("warm");
+                new PairedComparison(plan, tls, https, node).measurePushes("warm");
             }
-            Pair pair = new Pair(plan, table, node, PushgatewaySubject.start(run));
-            pair.idle();
-            for (Subject subject : pair.both()) {
-                scrapes(pair, subject);
+            PairedComparison pair = new PairedComparison(plan, table, node, PushgatewaySubject.start(run));
+            pair.measureIdleCpu();
+            for (BenchSubject subject : pair.subjects()) {
+                measureScrapes(pair, subject);
             }
         }
         return table + "\n" + tls;
     }
 
-    private void scrapes(Pair pair, Subject subject) throws Exception {
-        int groups = plan.groups(10_000);
+    private void measureScrapes(PairedComparison pair, BenchSubject subject) throws Exception {
+        int groups = plan.scaleCount(10_000);
         PushLoad load = new PushLoad(subject, groups);
-        load.fill(Plan.CLIENTS);
+        load.createGroups(BenchPlan.CLIENTS);
         ScrapeLoad scrapes = new ScrapeLoad(subject);
-        scrapes.gzip();
-        PushLoad.Result steady = scrapes.eachSecondDuring(
-                () -> load.runAt(STEADY_PER_SECOND, STEADY_CLIENTS, plan.seconds(STEADY_SECONDS)));
-        pair.add(
+        scrapes.timeGzipScrape();
+        PushLoad.Result steady = scrapes.runWhileScraping(
+                () -> load.runAtRate(STEADY_PER_SECOND, STEADY_CLIENTS, plan.scaleSeconds(STEADY_SECONDS)));
+        pair.addResult(
                 "push p99 at 200/s, %,d groups scraped each second, ms".formatted(groups), subject, steady.p99Millis());
-        scrapes.gzip();
+        scrapes.timeGzipScrape();
         for (int round = 0; round < plan.rounds(); round++) {
-            pair.add("gzip scrape of %,d unchanged groups, ms".formatted(groups), subject, scrapes.gzip() * 1e3);
-            pair.add("size of that scrape, MB", subject, scrapes.bytes() / 1e6);
+            pair.addResult("gzip scrape of %,d unchanged groups, ms".formatted(groups), subject, scrapes.timeGzipScrape() * 1e3);
+            pair.addResult("size of that scrape, MB", subject, scrapes.lastResponseBytes() / 1e6);
         }
     }
 }

@@ -33,27 +33,27 @@ final class OtlpBench {
      * The heap size of a node with a 512 MiB memory limit. With a large heap, G1 uses more memory to collect less
      * often, which would hide a leak.
      */
-    private static final Setup SMALL_HEAP =
-            new Setup("small heap", Setup.DEFAULT.home(), List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m"));
+    private static final NodeSetup SMALL_HEAP =
+            new NodeSetup("small heap", NodeSetup.DEFAULT.home(), List.of("env", "QUORUMGATE_JAVA_OPTS=-Xmx205m"));
 
     private static final AtomicLong EXPORTS = new AtomicLong();
 
     private OtlpBench() {}
 
     /** Sends OTLP exports instead of pushes to a running server. */
-    private record Exporters(Subject server, AggregationTemporality temporality, boolean areNew)
-            implements Subject.WithOtherRequests {
-        private static final long LONG_AGO = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+    private record Exporters(BenchSubject server, AggregationTemporality temporality, boolean processPerExport)
+            implements BenchSubject.Decorator {
+        private static final long FIXED_START_NANOS = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
 
         @Override
-        public byte[] push(int process, byte[] unused) {
+        public byte[] buildPush(int process, byte[] unused) {
             long number = EXPORTS.incrementAndGet();
             long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
             ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
             ResourceMetrics.Builder resource = request.addResourceMetricsBuilder();
             resource.getResourceBuilder()
-                    .addAttributes(attribute("service.name", (areNew ? "short-" : "long-") + process % JOBS))
-                    .addAttributes(attribute("service.instance.id", Long.toString(areNew ? number : process)))
+                    .addAttributes(attribute("service.name", (processPerExport ? "short-" : "long-") + process % JOBS))
+                    .addAttributes(attribute("service.instance.id", Long.toString(processPerExport ? number : process)))
                     .addAttributes(attribute("telemetry.sdk.language", "java"));
             ScopeMetrics.Builder scope = resource.addScopeMetricsBuilder();
             for (int i = 0; i < POINTS; i++) {
@@ -64,11 +64,11 @@ final class OtlpBench {
                         .setIsMonotonic(true)
                         .setAggregationTemporality(temporality)
                         .addDataPointsBuilder()
-                        .setStartTimeUnixNano(areNew ? now : LONG_AGO)
+                        .setStartTimeUnixNano(processPerExport ? now : FIXED_START_NANOS)
                         .setTimeUnixNano(now)
                         .setAsInt(number);
             }
-            return RawHttp.withBody(
+            return RawHttp.buildRequest(
                     "POST", "/v1/metrics", request.build().toByteArray(), "Content-Type: application/x-protobuf");
         }
 
@@ -80,19 +80,19 @@ final class OtlpBench {
         }
     }
 
-    static String run(Plan plan) throws Exception {
+    static String run(BenchPlan plan) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/otlp"))) {
             QuorumgateSubject node = QuorumgateSubject.start(run, 1, SMALL_HEAP);
-            Subject flood = new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, true);
-            Table memory = memory(plan, node, flood);
-            Map<String, Subject> kinds = new LinkedHashMap<>();
-            kinds.put("pushes", node);
-            kinds.put(
+            BenchSubject flood = new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, true);
+            Table memory = measureMemory(plan, node, flood);
+            Map<String, BenchSubject> workloads = new LinkedHashMap<>();
+            workloads.put("pushes", node);
+            workloads.put(
                     "cumulative, running processes",
                     new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_CUMULATIVE, false));
-            kinds.put("cumulative, each from a new process", flood);
-            kinds.put("deltas", new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA, true));
-            Table rates = AggregationBench.compare(plan, kinds);
+            workloads.put("cumulative, each from a new process", flood);
+            workloads.put("deltas", new Exporters(node, AggregationTemporality.AGGREGATION_TEMPORALITY_DELTA, true));
+            Table rates = AggregationBench.comparePushRates(plan, workloads);
             Exposition metrics = node.cluster().leader().gateway().nodeMetrics();
             assertThat(metrics.samples())
                     .allSatisfy((series, value) -> assertThat(
@@ -102,9 +102,9 @@ final class OtlpBench {
         }
     }
 
-    private static Table memory(Plan plan, QuorumgateSubject node, Subject flood) throws Exception {
+    private static Table measureMemory(BenchPlan plan, QuorumgateSubject node, BenchSubject flood) throws Exception {
         String[] columns = IntStream.rangeClosed(1, FLOOD_ROUNDS)
-                .mapToObj(round -> "after %.0f s".formatted(plan.seconds(round * FLOOD_SECONDS)))
+                .mapToObj(round -> "after %.0f s".formatted(plan.scaleSeconds(round * FLOOD_SECONDS)))
                 .toArray(String[]::new);
         Table table = new Table("", columns);
         for (String column : columns) {
@@ -118,7 +118,7 @@ final class OtlpBench {
             table.add(
                     "resident memory, MiB",
                     column,
-                    ProcessFigures.residentMib(node.pids().get(0)));
+                    ProcessStats.residentMib(node.pids().get(0)));
         }
         return table;
     }

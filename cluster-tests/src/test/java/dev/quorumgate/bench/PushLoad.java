@@ -23,10 +23,10 @@ final class PushLoad {
     /** Gives each run different random seeds. Otherwise all runs would push to the same small subset of the groups. */
     private static final AtomicLong SEEDS = new AtomicLong(1000);
 
-    private final Subject subject;
+    private final BenchSubject subject;
     private final int groups;
 
-    PushLoad(Subject subject, int groups) {
+    PushLoad(BenchSubject subject, int groups) {
         this.subject = subject;
         this.groups = groups;
     }
@@ -53,32 +53,32 @@ final class PushLoad {
     }
 
     /** Pushes to random groups at a constant total rate, shared among the clients. */
-    Result runAt(double perSecond, int clients, double seconds) throws IOException, InterruptedException {
+    Result runAtRate(double perSecond, int clients, double seconds) throws IOException, InterruptedException {
         return run(clients, seconds, clients / perSecond);
     }
 
     /** Pushes to each group once, so that all of them exist. */
-    void fill(int clients) throws IOException, InterruptedException {
+    void createGroups(int clients) throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
-        List<Future<?>> all = new ArrayList<>();
+        List<Future<?>> futures = new ArrayList<>();
         for (int client = 0; client < clients; client++) {
             int first = client;
-            all.add(threads.submit(() -> {
+            futures.add(threads.submit(() -> {
                 try (RawHttp http = subject.connect(first)) {
                     Random random = new Random(SEEDS.incrementAndGet());
                     for (int group = first; group < groups; group += clients) {
-                        requireSuccess(http.send(push(group, random)));
+                        requireSuccess(http.send(buildPush(group, random)));
                     }
                 }
                 return null;
             }));
         }
-        join(threads, all);
+        awaitClients(threads, futures);
     }
 
-    private Result run(int clients, double seconds, double pauseSeconds) throws IOException, InterruptedException {
+    private Result run(int clients, double seconds, double intervalSeconds) throws IOException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
-        List<Future<?>> all = new ArrayList<>();
+        List<Future<?>> futures = new ArrayList<>();
         Histogram latencies = new Histogram(LATENCY_MICROS_MAX, 3);
         // Connect before timing starts: 64 TLS handshakes would take a large part of a short round.
         List<RawHttp> connections = new ArrayList<>();
@@ -87,51 +87,51 @@ final class PushLoad {
         }
         long seed = SEEDS.addAndGet(clients);
         double cpuBefore = subject.cpuSeconds();
-        long begun = System.nanoTime();
-        long end = begun + (long) (seconds * 1e9);
+        long startNanos = System.nanoTime();
+        long endNanos = startNanos + (long) (seconds * 1e9);
         for (int client = 0; client < clients; client++) {
-            int number = client;
-            all.add(threads.submit(() -> {
-                Histogram own = new Histogram(LATENCY_MICROS_MAX, 3);
-                Random random = new Random(seed + number);
-                try (RawHttp http = connections.get(number)) {
-                    long next = begun + (long) (pauseSeconds * 1e9 * number / clients);
-                    while (System.nanoTime() < end) {
-                        if (pauseSeconds > 0) {
-                            TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+            int clientIndex = client;
+            futures.add(threads.submit(() -> {
+                Histogram clientLatencies = new Histogram(LATENCY_MICROS_MAX, 3);
+                Random random = new Random(seed + clientIndex);
+                try (RawHttp http = connections.get(clientIndex)) {
+                    long dueNanos = startNanos + (long) (intervalSeconds * 1e9 * clientIndex / clients);
+                    while (System.nanoTime() < endNanos) {
+                        if (intervalSeconds > 0) {
+                            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
                         } else {
-                            next = System.nanoTime();
+                            dueNanos = System.nanoTime();
                         }
-                        byte[] request = push(random.nextInt(groups), random);
-                        requireSuccess(subject.connectsPerPush() ? sendOnce(number, request) : http.send(request));
+                        byte[] request = buildPush(random.nextInt(groups), random);
+                        requireSuccess(subject.connectsPerPush() ? sendOnNewConnection(clientIndex, request) : http.send(request));
                         // At a constant rate, latency is measured from the scheduled send time, because a stall delays
                         // all later pushes.
-                        own.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - next) / 1000));
+                        clientLatencies.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - dueNanos) / 1000));
 
-                        next += (long) (pauseSeconds * 1e9);
+                        dueNanos += (long) (intervalSeconds * 1e9);
                     }
                 }
                 synchronized (latencies) {
-                    latencies.add(own);
+                    latencies.add(clientLatencies);
                 }
                 return null;
             }));
         }
-        join(threads, all);
-        double took = (System.nanoTime() - begun) / 1e9;
+        awaitClients(threads, futures);
+        double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
         return new Result(
-                latencies.getTotalCount() / took,
+                latencies.getTotalCount() / elapsedSeconds,
                 latencies,
                 (subject.cpuSeconds() - cpuBefore) * 1e6 / latencies.getTotalCount());
     }
 
-    private RawHttp.Response sendOnce(int client, byte[] request) throws IOException {
+    private RawHttp.Response sendOnNewConnection(int client, byte[] request) throws IOException {
         try (RawHttp http = subject.connect(client)) {
             return http.send(request);
         }
     }
 
-    private byte[] push(int group, Random random) {
+    private byte[] buildPush(int group, Random random) {
         StringBuilder body = new StringBuilder(FAMILIES * 128);
         for (int family = 0; family < FAMILIES; family++) {
             body.append("# HELP batch_metric_")
@@ -147,7 +147,7 @@ final class PushLoad {
                     .append('\n');
         }
         byte[] bytes = body.toString().getBytes(StandardCharsets.US_ASCII);
-        return subject.push(group, bytes);
+        return subject.buildPush(group, bytes);
     }
 
     private static void requireSuccess(RawHttp.Response response) {
@@ -156,10 +156,10 @@ final class PushLoad {
         }
     }
 
-    private static void join(ExecutorService threads, List<Future<?>> all) throws IOException, InterruptedException {
+    private static void awaitClients(ExecutorService threads, List<Future<?>> futures) throws IOException, InterruptedException {
         try {
-            for (Future<?> each : all) {
-                each.get();
+            for (Future<?> future : futures) {
+                future.get();
             }
         } catch (ExecutionException e) {
             throw new IOException("a client failed: " + e.getCause(), e);

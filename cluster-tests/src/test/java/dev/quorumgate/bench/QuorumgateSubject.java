@@ -12,16 +12,16 @@ import java.util.List;
 import javax.net.SocketFactory;
 
 /** A Quorumgate cluster to benchmark. Its nodes use production flags, without test-only tuning. */
-record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements Subject {
-    static QuorumgateSubject start(TestRun run, int nodes, Setup setup) throws IOException, InterruptedException {
+record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements BenchSubject {
+    static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup) throws IOException, InterruptedException {
         return start(run, nodes, setup, SocketFactory.getDefault());
     }
 
-    static QuorumgateSubject start(TestRun run, int nodes, Setup setup, SocketFactory sockets, String... flags)
+    static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup, SocketFactory sockets, String... flags)
             throws IOException, InterruptedException {
         TestCluster.Builder builder = run.cluster().nodes(nodes);
         for (int node = 1; node <= nodes; node++) {
-            builder.prefixOf("n" + node, setup.prefix()).flagsOf("n" + node, flags);
+            builder.commandPrefix("n" + node, setup.prefix()).nodeFlags("n" + node, flags);
         }
         return start(builder, setup.launcher(), sockets);
     }
@@ -30,7 +30,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
             throws IOException, InterruptedException {
         QuorumgateSubject subject = new QuorumgateSubject(
                 builder.program(temporary -> List.of(launcher.toString(), "serve"))
-                        .flagsOfTheProduct()
+                        .useProductionDefaults()
                         .flags("--log.level=warn")
                         .build(),
                 sockets);
@@ -42,22 +42,22 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
     /** Starts one node that serves HTTPS. */
     static QuorumgateSubject startWithTls(TestRun run)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Certificates certificates = Certificates.make(run.directory("tls"), "node");
+        Certificates certificates = Certificates.create(run.directory("tls"), "node");
         Path config = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
-        return start(run, 1, Setup.DEFAULT, Subject.trusting(certificates.ca()), "--web.config.file=" + config);
+        return start(run, 1, NodeSetup.DEFAULT, BenchSubject.createTlsSocketFactory(certificates.ca()), "--web.config.file=" + config);
     }
 
     @Override
     public List<InetSocketAddress> addresses() {
-        return cluster.running().stream()
-                .map(node -> Subject.loopback(node.address().httpPort()))
+        return cluster.runningNodes().stream()
+                .map(node -> BenchSubject.loopback(node.address().httpPort()))
                 .toList();
     }
 
     @Override
     public List<Long> pids() {
-        return cluster.running().stream().map(node -> node.process().pid()).toList();
+        return cluster.runningNodes().stream().map(node -> node.process().pid()).toList();
     }
 }

@@ -50,10 +50,10 @@ final class RawHttp implements Closeable {
     record Response(int status, long bodyBytes, double firstByteSeconds) {}
 
     Response send(byte[] request) throws IOException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         socket.getOutputStream().write(request);
         int status = Integer.parseInt(readLine().split(" ", 3)[1]);
-        double firstByteSeconds = (System.nanoTime() - begun) / 1e9;
+        double firstByteSeconds = (System.nanoTime() - startNanos) / 1e9;
         long length = 0;
         boolean chunked = false;
         for (String line = readLine(); !line.isEmpty(); line = readLine()) {
@@ -79,15 +79,15 @@ final class RawHttp implements Closeable {
         }
     }
 
-    static byte[] get(String path, String... headers) {
-        return ("GET " + path + " HTTP/1.1\r\nHost: bench\r\n" + lines(headers) + "\r\n")
+    static byte[] buildGet(String path, String... headers) {
+        return ("GET " + path + " HTTP/1.1\r\nHost: bench\r\n" + formatHeaders(headers) + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    static byte[] withBody(String method, String path, byte[] body, String... headers) {
+    static byte[] buildRequest(String method, String path, byte[] body, String... headers) {
         int length = body.length;
         byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: bench\r\nContent-Length: " + length + "\r\n"
-                        + lines(headers) + "\r\n")
+                        + formatHeaders(headers) + "\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
         byte[] request = new byte[head.length + length];
         System.arraycopy(head, 0, request, 0, head.length);
@@ -100,7 +100,7 @@ final class RawHttp implements Closeable {
         socket.close();
     }
 
-    private static String lines(String... headers) {
+    private static String formatHeaders(String... headers) {
         StringBuilder lines = new StringBuilder();
         for (String header : headers) {
             lines.append(header).append("\r\n");
@@ -120,12 +120,12 @@ final class RawHttp implements Closeable {
     }
 
     private void skip(long bytes) throws IOException {
-        for (long left = bytes; left > 0; ) {
-            int read = in.read(scratch, 0, (int) Math.min(left, scratch.length));
+        for (long remaining = bytes; remaining > 0; ) {
+            int read = in.read(scratch, 0, (int) Math.min(remaining, scratch.length));
             if (read < 0) {
                 throw new EOFException("the connection ended");
             }
-            left -= read;
+            remaining -= read;
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,56 +18,56 @@ import java.util.concurrent.FutureTask;
  */
 final class RestartBench {
     private static final double PER_SECOND = 300;
-    private static final double PIECE_SECONDS = 5;
+    private static final double ROUND_SECONDS = 5;
 
-    private record Balancer(List<InetSocketAddress> addresses, List<Long> pids) implements Subject {}
+    private record Balancer(List<InetSocketAddress> addresses, List<Long> pids) implements BenchSubject {}
 
     private RestartBench() {}
 
-    static Table run(Plan plan) throws Exception {
+    static Table run(BenchPlan plan) throws Exception {
         Table table = new Table(
-                Setup.WITHOUT_CACHE.column(3),
-                Setup.DEFAULT.column(3),
-                Setup.THROUGHPUT.column(3),
-                Setup.WITHOUT_CACHE.column(3));
-        for (Setup setup : Setup.ALL) {
+                NodeSetup.WITHOUT_CACHE.columnTitle(3),
+                NodeSetup.DEFAULT.columnTitle(3),
+                NodeSetup.THROUGHPUT.columnTitle(3),
+                NodeSetup.WITHOUT_CACHE.columnTitle(3));
+        for (NodeSetup setup : NodeSetup.ALL) {
             try (TestRun run = new TestRun(Path.of("bench/restart"))) {
                 TestCluster cluster = QuorumgateSubject.start(run, 3, setup).cluster();
-                PushLoad load = new PushLoad(balancer(run, cluster), plan.groups(1_000));
-                load.runAt(PER_SECOND, Plan.CLIENTS, PIECE_SECONDS);
-                FutureTask<Double> restart = new FutureTask<>(() -> restart(cluster));
+                PushLoad load = new PushLoad(startBalancer(run, cluster), plan.scaleCount(1_000));
+                load.runAtRate(PER_SECOND, BenchPlan.CLIENTS, ROUND_SECONDS);
+                FutureTask<Double> restart = new FutureTask<>(() -> timeRollingRestart(cluster));
                 new Thread(restart, "restart").start();
-                long slowestMicros = 0;
+                long maxLatencyMicros = 0;
                 // The load continues for a full round after the last node is ready.
                 for (boolean isLast = false; !isLast; ) {
                     isLast = restart.isDone();
-                    PushLoad.Result piece = load.runAt(PER_SECOND, Plan.CLIENTS, PIECE_SECONDS);
-                    slowestMicros = Math.max(slowestMicros, piece.latencies().getMaxValue());
+                    PushLoad.Result round = load.runAtRate(PER_SECOND, BenchPlan.CLIENTS, ROUND_SECONDS);
+                    maxLatencyMicros = Math.max(maxLatencyMicros, round.latencies().getMaxValue());
                 }
-                table.add("rolling restart under 300 pushes/s, s", setup.column(3), restart.get());
-                table.add("its maximum latency, s", setup.column(3), slowestMicros / 1e6);
+                table.add("rolling restart under 300 pushes/s, s", setup.columnTitle(3), restart.get());
+                table.add("its maximum latency, s", setup.columnTitle(3), maxLatencyMicros / 1e6);
             }
         }
         return table;
     }
 
-    private static Subject balancer(TestRun run, TestCluster cluster) throws Exception {
+    private static BenchSubject startBalancer(TestRun run, TestCluster cluster) throws Exception {
         List<String> nodes =
-                cluster.all().stream().map(node -> node.address().http()).toList();
+                cluster.allNodes().stream().map(node -> node.address().http()).toList();
         Gateway gateway =
                 Balancers.startHaProxy(run, "haproxy", nodes, "", List.of()).gateway();
-        Waiting.until("HAProxy passes requests on", gateway::isReady);
-        return new Balancer(List.of(Subject.loopback(URI.create(gateway.url()).getPort())), List.of());
+        Await.until("HAProxy passes requests on", gateway::isReady);
+        return new Balancer(List.of(BenchSubject.loopback(URI.create(gateway.url()).getPort())), List.of());
     }
 
     /** Restarts the nodes one at a time, and returns the elapsed seconds. */
-    private static double restart(TestCluster cluster) throws Exception {
-        long begun = System.nanoTime();
-        for (ClusterNode node : cluster.all()) {
+    private static double timeRollingRestart(TestCluster cluster) throws Exception {
+        long startNanos = System.nanoTime();
+        for (ClusterNode node : cluster.allNodes()) {
             node.process().stop();
             node.start();
             cluster.awaitAllReady();
         }
-        return (System.nanoTime() - begun) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 }

@@ -9,34 +9,34 @@ import java.util.concurrent.TimeUnit;
 
 /** Scrapes the nodes in round-robin order and times the scrapes. Not thread-safe. */
 final class ScrapeLoad {
-    private static final byte[] IDENTITY = RawHttp.get("/metrics");
-    private static final byte[] GZIP = RawHttp.get("/metrics", "Accept-Encoding: gzip");
+    private static final byte[] IDENTITY = RawHttp.buildGet("/metrics");
+    private static final byte[] GZIP = RawHttp.buildGet("/metrics", "Accept-Encoding: gzip");
 
-    private final Subject subject;
-    private int turn;
-    private long bytes;
+    private final BenchSubject subject;
+    private int nextNode;
+    private long lastResponseBytes;
 
-    ScrapeLoad(Subject subject) {
+    ScrapeLoad(BenchSubject subject) {
         this.subject = subject;
     }
 
     /** Scrapes without compression, and returns the seconds until the last byte arrived. */
-    double identity() throws IOException {
-        return once(IDENTITY);
+    double timePlainScrape() throws IOException {
+        return timeScrape(IDENTITY);
     }
 
-    double gzip() throws IOException {
-        return once(GZIP);
+    double timeGzipScrape() throws IOException {
+        return timeScrape(GZIP);
     }
 
-    long bytes() {
-        return bytes;
+    long lastResponseBytes() {
+        return lastResponseBytes;
     }
 
     /** Runs {@code work} while scraping once per second in the background, as Prometheus would. */
-    <T> T eachSecondDuring(Callable<T> work) throws Exception {
-        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        Future<?> scrapes = clock.scheduleAtFixedRate(this::onceOrFail, 0, 1, TimeUnit.SECONDS);
+    <T> T runWhileScraping(Callable<T> work) throws Exception {
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        Future<?> scrapes = scheduler.scheduleAtFixedRate(this::scrapeUnchecked, 0, 1, TimeUnit.SECONDS);
         try {
             T result = work.call();
             if (scrapes.isDone()) {
@@ -44,28 +44,28 @@ final class ScrapeLoad {
             }
             return result;
         } finally {
-            clock.shutdown();
-            clock.awaitTermination(1, TimeUnit.MINUTES);
+            scheduler.shutdown();
+            scheduler.awaitTermination(1, TimeUnit.MINUTES);
         }
     }
 
-    private void onceOrFail() {
+    private void scrapeUnchecked() {
         try {
-            gzip();
+            timeGzipScrape();
         } catch (IOException e) {
             throw new IllegalStateException("a scrape failed", e);
         }
     }
 
-    private double once(byte[] request) throws IOException {
-        try (RawHttp http = subject.connect(turn++)) {
-            long begun = System.nanoTime();
+    private double timeScrape(byte[] request) throws IOException {
+        try (RawHttp http = subject.connect(nextNode++)) {
+            long startNanos = System.nanoTime();
             RawHttp.Response response = http.send(request);
-            double seconds = (System.nanoTime() - begun) / 1e9;
+            double seconds = (System.nanoTime() - startNanos) / 1e9;
             if (response.status() != 200 || response.bodyBytes() == 0) {
                 throw new IOException("a scrape was answered with " + response);
             }
-            bytes = response.bodyBytes();
+            lastResponseBytes = response.bodyBytes();
             return seconds;
         }
     }

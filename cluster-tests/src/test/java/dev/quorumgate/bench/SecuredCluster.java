@@ -16,7 +16,7 @@ import javax.net.SocketFactory;
  * A cluster secured as the manual describes: three nodes behind HAProxy, with TLS on every connection, basic auth and
  * access rules.
  */
-record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets) implements Subject {
+record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets) implements BenchSubject {
     private static final String WEB_CONFIG = """
             tls_server_config: {cert_file: tls.crt, key_file: tls.key}
             basic_auth_users: {batch: $2b$10$ErxIE/8T3HEJI/hIrQL.Wuzb16P69GnElIcirjSxDqtqIHN1bDnqe}
@@ -27,14 +27,14 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
     static Path createCertificate(TestRun run) throws IOException, InterruptedException {
         Path directory = run.directory("certificates").resolve("tls");
         Cli cli = Cli.of(run, List.of());
-        cli.require("tls", "init", "--dir=" + directory);
-        cli.require("tls", "node", "localhost", "--dir=" + directory);
+        cli.runChecked("tls", "init", "--dir=" + directory);
+        cli.runChecked("tls", "node", "localhost", "--dir=" + directory);
         return directory.resolve("localhost");
     }
 
-    static Subject start(TestRun run, Setup setup, Path tls) throws Exception {
+    static BenchSubject start(TestRun run, NodeSetup setup, Path tls) throws Exception {
         Path webConfig = Files.writeString(tls.resolve("web.yml"), WEB_CONFIG);
-        SocketFactory sockets = Subject.trusting(tls.resolve("ca.crt"));
+        SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt"));
         QuorumgateSubject nodes = QuorumgateSubject.start(
                 run,
                 3,
@@ -45,18 +45,18 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
                 "--web.trusted-proxies=127.0.0.1");
         nodes.cluster()
                 .cli()
-                .with("QUORUMGATE_TLS_DIR", tls.toString())
+                .withEnv("QUORUMGATE_TLS_DIR", tls.toString())
                 .applyRules("access: [{user: batch, may: [push, delete]}]");
         Balancers.Balancer balancer = Balancers.startHaProxy(
                 run,
                 "haproxy",
-                nodes.cluster().all().stream()
+                nodes.cluster().allNodes().stream()
                         .map(node -> node.address().http())
                         .toList(),
                 "",
                 List.of("NODES_CA=" + tls.resolve("ca.crt"), "BALANCER_CERTIFICATE=" + tls.resolve("tls.crt")));
-        Subject cluster = new SecuredCluster(
-                List.of(Subject.loopback(URI.create(balancer.gateway().url()).getPort())),
+        BenchSubject cluster = new SecuredCluster(
+                List.of(BenchSubject.loopback(URI.create(balancer.gateway().url()).getPort())),
                 Stream.concat(nodes.pids().stream(), Stream.of(balancer.pid())).toList(),
                 sockets);
         cluster.awaitReady("/-/ready");
@@ -64,7 +64,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
     }
 
     @Override
-    public byte[] push(int group, byte[] body) {
-        return RawHttp.withBody("PUT", "/metrics/job/batch/instance/host-" + group, body, CREDENTIALS);
+    public byte[] buildPush(int group, byte[] body) {
+        return RawHttp.buildRequest("PUT", "/metrics/job/batch/instance/host-" + group, body, CREDENTIALS);
     }
 }

@@ -28,7 +28,7 @@ final class Table {
 
     /** Adds a measurement to a cell, and prints it to standard error to show progress. */
     void add(String row, String column, double value) {
-        System.err.println("bench: " + column + ": " + row + ": " + number(value));
+        System.err.println("bench: " + column + ": " + row + ": " + formatNumber(value));
         rows.computeIfAbsent(row, name -> new LinkedHashMap<>())
                 .computeIfAbsent(column, name -> new ArrayList<>())
                 .add(value);
@@ -64,26 +64,26 @@ final class Table {
         text.append("\n| --- |").append(" ---: |".repeat(columns.size())).append('\n');
         for (String row : rows.keySet()) {
             text.append("| ").append(row).append(" |");
-            columns.forEach(column -> text.append(' ').append(cell(row, column)).append(" |"));
+            columns.forEach(column -> text.append(' ').append(formatCell(row, column)).append(" |"));
             text.append('\n');
         }
         return text.toString();
     }
 
     /** Formats a cell as its median, followed in parentheses by the ratio to the reference column. */
-    private String cell(String row, String column) {
+    private String formatCell(String row, String column) {
         if (values(row, column).isEmpty()) {
             return "–";
         }
         double value = median(row, column);
-        double other = median(row, reference);
-        return column.equals(reference) || other == 0
-                ? number(value)
-                : number(value) + " (×" + number(value / other) + ")";
+        double referenceValue = median(row, reference);
+        return column.equals(reference) || referenceValue == 0
+                ? formatNumber(value)
+                : formatNumber(value) + " (×" + formatNumber(value / referenceValue) + ")";
     }
 
     /** Formats a number with three digits of precision, or without decimals if it is at least 100. */
-    static String number(double value) {
+    static String formatNumber(double value) {
         int decimals = value >= 100 || value == 0 ? 0 : value >= 10 ? 1 : value >= 1 ? 2 : 3;
         return String.format(Locale.ROOT, "%,." + decimals + "f", value);
     }

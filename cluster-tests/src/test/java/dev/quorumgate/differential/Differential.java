@@ -10,8 +10,8 @@ import java.util.List;
  * {@code scripts/differential}.
  */
 public final class Differential {
-    private static final int KINDS_TOLD_MAX = 30;
-    private static final Duration TELL_EACH = Duration.ofMinutes(1);
+    private static final int FINDINGS_MAX = 30;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
     private final List<KnownDifference> table;
 
@@ -29,7 +29,7 @@ public final class Differential {
                 default -> throw new IllegalArgumentException("unknown option " + arguments[i]);
             }
         }
-        Report report =
+        DifferentialReport report =
                 new Differential(KnownDifferences.TABLE).runFor(seed, Duration.ofSeconds(Math.round(minutes * 60)));
         System.out.println(report);
         System.exit(report.findings().isEmpty() ? 0 : 1);
@@ -39,46 +39,46 @@ public final class Differential {
      * Runs the request sequences of consecutive seeds until the duration has elapsed. Always runs at least one
      * sequence.
      */
-    Report runFor(long firstSeed, Duration time) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        Report report = new Report(table);
-        try (Sequences sequences = new Sequences(table)) {
-            long told = 0;
-            Duration past = Duration.ZERO;
-            for (long seed = firstSeed; seed == firstSeed || past.compareTo(time) < 0; seed++) {
-                compare(sequences, seed, report);
-                past = Duration.ofNanos(System.nanoTime() - begun);
-                if (past.dividedBy(TELL_EACH) > told) {
-                    told = past.dividedBy(TELL_EACH);
+    DifferentialReport runFor(long firstSeed, Duration duration) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
+        DifferentialReport report = new DifferentialReport(table);
+        try (SequenceRunner runner = new SequenceRunner(table)) {
+            long reportedIntervals = 0;
+            Duration elapsed = Duration.ZERO;
+            for (long seed = firstSeed; seed == firstSeed || elapsed.compareTo(duration) < 0; seed++) {
+                runSeed(runner, seed, report);
+                elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (elapsed.dividedBy(PROGRESS_INTERVAL) > reportedIntervals) {
+                    reportedIntervals = elapsed.dividedBy(PROGRESS_INTERVAL);
                     System.err.printf(
-                            "differential: %d requests compared, next seed %d%n", report.compared(), seed + 1);
+                            "differential: %d requests compared, next seed %d%n", report.requestCount(), seed + 1);
                 }
-                if (report.findings().size() >= KINDS_TOLD_MAX) {
+                if (report.findings().size() >= FINDINGS_MAX) {
                     System.err.println("differential: that is enough");
                     break;
                 }
             }
-            System.err.printf("differential: the Pushgateway had to be restarted %d times%n", sequences.restarts());
+            System.err.printf("differential: the Pushgateway had to be restarted %d times%n", runner.restartCount());
         }
         return report;
     }
 
     /** Runs the request sequences of {@code count} consecutive seeds. */
-    public Report run(long firstSeed, int count) throws IOException, InterruptedException {
-        Report report = new Report(table);
-        try (Sequences sequences = new Sequences(table)) {
+    public DifferentialReport run(long firstSeed, int count) throws IOException, InterruptedException {
+        DifferentialReport report = new DifferentialReport(table);
+        try (SequenceRunner runner = new SequenceRunner(table)) {
             for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-                compare(sequences, seed, report);
+                runSeed(runner, seed, report);
             }
         }
         return report;
     }
 
-    private static void compare(Sequences sequences, long seed, Report report)
+    private static void runSeed(SequenceRunner runner, long seed, DifferentialReport report)
             throws IOException, InterruptedException {
-        Sequences.Verdict verdict = sequences.run(Mode.of(seed), RandomRequests.of(seed));
-        if (report.add(verdict)) {
-            report.keep(verdict, seed, new Shrinker(sequences).shrink(verdict));
+        SequenceRunner.SequenceResult result = runner.run(GatewayMode.forSeed(seed), RandomRequests.generate(seed));
+        if (report.recordSequence(result)) {
+            report.recordFinding(result, seed, new Shrinker(runner).shrink(result));
             System.err.println(report.findings().get(report.findings().size() - 1));
         }
     }

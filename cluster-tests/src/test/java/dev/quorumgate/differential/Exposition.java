@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
  * @param families the families by name, or empty unless the status is 200
  */
 record Exposition(int status, Map<String, Family> families) {
-    private static final Pattern OWN =
-            Pattern.compile("(go|process|promhttp|pushgateway|jvm|quorumgate)_.*|" + Pair.BARRIER);
-    private static final Pattern SET_TIME = Pattern.compile("^(push_(?:failure_)?time_seconds\\{[^\\n]*}) (?!0$).*");
-    private static final Pattern PART = Pattern.compile("[,{](?:le|quantile)=\"[^\"]*\"(?=} )");
+    private static final Pattern INTERNAL_METRIC =
+            Pattern.compile("(go|process|promhttp|pushgateway|jvm|quorumgate)_.*|" + GatewayPair.BARRIER);
+    private static final Pattern NONZERO_PUSH_TIME = Pattern.compile("^(push_(?:failure_)?time_seconds\\{[^\\n]*}) (?!0$).*");
+    private static final Pattern LE_OR_QUANTILE_LABEL = Pattern.compile("[,{](?:le|quantile)=\"[^\"]*\"(?=} )");
 
     /**
      * The lines of one metric family in a scrape.
@@ -30,112 +30,112 @@ record Exposition(int status, Map<String, Family> families) {
     record Family(String help, String type, List<String> samples) {}
 
     /** Returns whether a family name may belong to a gateway's own metrics or to the test's barrier metric. */
-    static boolean isOwn(String name) {
-        return OWN.matcher(name).matches();
+    static boolean isInternalMetric(String name) {
+        return INTERNAL_METRIC.matcher(name).matches();
     }
 
     static Exposition of(Reply scrape) {
         Map<String, Family> families = new TreeMap<>();
         if (scrape.status() == 200) {
-            Reader reader = new Reader(families);
+            LineParser parser = new LineParser(families);
             // String.lines() would treat carriage returns in label values as line breaks.
             for (String line : scrape.text().split("\n", -1)) {
-                reader.read(line);
+                parser.parseLine(line);
             }
-            reader.end();
+            parser.finish();
         }
         return new Exposition(scrape.status(), families);
     }
 
     /** Returns a copy without HELP lines, which the Pushgateway chooses nondeterministically. */
     Exposition withoutHelp() {
-        Map<String, Family> without = new TreeMap<>(families);
-        without.replaceAll((name, family) -> new Family("", family.type(), family.samples()));
-        return new Exposition(status, without);
+        Map<String, Family> stripped = new TreeMap<>(families);
+        stripped.replaceAll((name, family) -> new Family("", family.type(), family.samples()));
+        return new Exposition(status, stripped);
     }
 
-    Map<String, String> helps() {
+    Map<String, String> helpLines() {
         return families.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, each -> each.getValue().help()));
     }
 
     /** Describes the families that differ between the two scrapes, as each gateway exposes them. */
-    static String difference(Exposition quorumgate, Exposition pushgateway) {
+    static String describeDifference(Exposition quorumgate, Exposition pushgateway) {
         if (quorumgate.status != pushgateway.status) {
             return "Quorumgate is " + quorumgate.status + ", the Pushgateway's " + pushgateway.status;
         }
-        List<String> told = new ArrayList<>();
-        Map<String, Family> all = new TreeMap<>(quorumgate.families);
-        all.putAll(pushgateway.families);
-        for (String name : all.keySet()) {
-            Family here = quorumgate.families.get(name);
-            Family there = pushgateway.families.get(name);
-            if (here == null || there == null || !here.equals(there)) {
-                told.add("Quorumgate: " + here + "\n    Pushgateway: " + there);
+        List<String> descriptions = new ArrayList<>();
+        Map<String, Family> allFamilies = new TreeMap<>(quorumgate.families);
+        allFamilies.putAll(pushgateway.families);
+        for (String name : allFamilies.keySet()) {
+            Family quorumgateFamily = quorumgate.families.get(name);
+            Family pushgatewayFamily = pushgateway.families.get(name);
+            if (quorumgateFamily == null || pushgatewayFamily == null || !quorumgateFamily.equals(pushgatewayFamily)) {
+                descriptions.add("Quorumgate: " + quorumgateFamily + "\n    Pushgateway: " + pushgatewayFamily);
             }
         }
-        return String.join("\n    ", told);
+        return String.join("\n    ", descriptions);
     }
 
-    private static final class Reader {
+    private static final class LineParser {
         private final Map<String, Family> families;
         private String name = "";
         private String help = "";
         private String type = "";
         private List<String> samples = new ArrayList<>();
 
-        Reader(Map<String, Family> families) {
+        LineParser(Map<String, Family> families) {
             this.families = families;
         }
 
-        void read(String line) {
+        void parseLine(String line) {
             if (line.startsWith("# HELP ")) {
-                begin(nameIn(line));
+                startFamily(parseFamilyName(line));
                 help = line;
             } else if (line.startsWith("# TYPE ")) {
-                String named = nameIn(line);
-                if (!named.equals(name) || !type.isEmpty()) {
-                    begin(named);
+                String familyName = parseFamilyName(line);
+                if (!familyName.equals(name) || !type.isEmpty()) {
+                    startFamily(familyName);
                 }
                 type = line;
             } else if (!line.isEmpty()) {
-                samples.add(SET_TIME.matcher(line).replaceFirst("$1 TIME"));
+                samples.add(NONZERO_PUSH_TIME.matcher(line).replaceFirst("$1 TIME"));
             }
         }
 
-        void end() {
-            begin("");
+        void finish() {
+            startFamily("");
         }
 
-        private void begin(String next) {
-            samples.removeIf(line -> line.contains("job=\"" + Pair.BARRIER + "\""));
-            if (!samples.isEmpty() && !OWN.matcher(name).matches()) {
-                samples.sort(Comparator.comparing(this::place));
+        private void startFamily(String nextName) {
+            samples.removeIf(line -> line.contains("job=\"" + GatewayPair.BARRIER + "\""));
+            if (!samples.isEmpty() && !INTERNAL_METRIC.matcher(name).matches()) {
+                samples.sort(Comparator.comparing(this::sortKey));
                 Family family = new Family(help, type, List.copyOf(samples));
-                Family twice = families.putIfAbsent(name, family);
-                if (twice != null) {
-                    families.put(name, new Family("two families of one name", twice.toString(), family.samples()));
+                Family duplicate = families.putIfAbsent(name, family);
+                if (duplicate != null) {
+                    families.put(name, new Family("two families of one name", duplicate.toString(), family.samples()));
                 }
             }
-            name = next;
+            name = nextName;
             help = "";
             type = "";
             samples = new ArrayList<>();
         }
 
-        private String place(String line) {
-            boolean parted = type.endsWith(" histogram") || type.endsWith(" summary");
-            if (!parted) {
+        private String sortKey(String line) {
+            boolean isDistribution = type.endsWith(" histogram") || type.endsWith(" summary");
+            if (!isDistribution) {
                 return line;
             }
-            int labels = line.indexOf('{');
-            int value = line.lastIndexOf(' ');
-            return PART.matcher(line.substring(Math.max(0, labels), value) + " ")
+            int labelsStart = line.indexOf('{');
+            int valueStart = line.lastIndexOf(' ');
+            return LE_OR_QUANTILE_LABEL.matcher(line.substring(Math.max(0, labelsStart), valueStart) + " ")
                     .replaceFirst("");
         }
 
-        private static String nameIn(String comment) {
+        private static String parseFamilyName(String comment) {
             String rest = comment.substring("# HELP ".length());
             if (!rest.startsWith("\"")) {
                 return rest.split(" ", 2)[0];

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * @param row the start of the matching table row in {@code docs/differences.md}
  * @param reason why Quorumgate differs
  * @param aspects the parts of the response, or of the following scrape, that may differ
- * @param when matches, as narrowly as possible, the steps in which the difference occurs and Quorumgate behaves as
+ * @param condition matches, as narrowly as possible, the steps in which the difference occurs and Quorumgate behaves as
  *     intended
  * @param mode the mode in which to run {@code example}
  * @param example the shortest request sequence whose last request shows the difference
@@ -20,9 +20,9 @@ public record KnownDifference(
         String name,
         String row,
         String reason,
-        Set<Aspect> aspects,
-        Predicate<Step> when,
-        Mode mode,
+        Set<ComparedAspect> aspects,
+        Predicate<SequenceStep> condition,
+        GatewayMode mode,
         List<Request> example) {
     public KnownDifference {
         aspects = Set.copyOf(aspects);

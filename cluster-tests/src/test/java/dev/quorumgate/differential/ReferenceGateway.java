@@ -4,9 +4,9 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
-import dev.quorumgate.clustertests.harness.programs.Fetched;
+import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import dev.quorumgate.differential.wire.HttpConnection;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
@@ -21,18 +21,18 @@ import java.util.concurrent.TimeUnit;
  * them, so {@link #send} waits until they are applied.
  */
 final class ReferenceGateway {
-    private static final String BARRIER_PATH = "/metrics/job/" + Pair.BARRIER;
+    private static final String BARRIER_PATH = "/metrics/job/" + GatewayPair.BARRIER;
     private static final long POLL_MILLIS = 2;
-    private static final int BLIND_POLLS = 25;
+    private static final int FALLBACK_DELAY_POLLS = 25;
 
-    private final Mode mode;
+    private final GatewayMode mode;
     private final NodeProcess process;
     private final Gateway gateway;
     private final HttpConnection connection;
-    private int barriers;
-    private int restarts;
+    private int barrierCount;
+    private int restartCount;
 
-    private ReferenceGateway(Mode mode, NodeProcess process, int port) {
+    private ReferenceGateway(GatewayMode mode, NodeProcess process, int port) {
         this.mode = mode;
         this.process = process;
         this.gateway = new Gateway(URI.create("http://127.0.0.1:" + port));
@@ -40,33 +40,33 @@ final class ReferenceGateway {
     }
 
     /** Starts a Pushgateway that stops when {@code run} closes. Skips the test if version 1.11 is unavailable. */
-    static ReferenceGateway start(TestRun run, Mode mode) throws IOException, InterruptedException {
-        int port = FreePorts.take();
+    static ReferenceGateway start(TestRun run, GatewayMode mode) throws IOException, InterruptedException {
+        int port = FreePorts.allocate();
         List<String> command = new ArrayList<>(List.of(
-                ClientTools.peer("pushgateway").toString(),
+                ClientTools.fetchProgram("pushgateway").toString(),
                 // The empty name prevents loading a file that another Pushgateway left here.
                 "--persistence.file=",
                 "--web.listen-address=127.0.0.1:" + port));
         command.addAll(mode.flags());
-        ReferenceGateway pushgateway = new ReferenceGateway(mode, run.process("pushgateway", command), port);
-        pushgateway.begin();
+        ReferenceGateway pushgateway = new ReferenceGateway(mode, run.newProcess("pushgateway", command), port);
+        pushgateway.startProcess();
         String version = pushgateway
                 .gateway
                 .scrape()
                 .text()
                 .replaceAll("(?s).*pushgateway_build_info\\{[^}]*,version=\"([^\"]*)\".*", "$1");
-        Fetched.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
+        Prerequisites.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
         return pushgateway;
     }
 
     Reply send(Request request) throws IOException, InterruptedException {
         if (!process.isRunning()) {
-            restarts++;
-            begin();
+            restartCount++;
+            startProcess();
         }
         Reply reply = connection.send(request);
         if (reply.status() == 202) {
-            awaitWriter();
+            awaitPendingWrites();
         }
         return reply;
     }
@@ -84,41 +84,41 @@ final class ReferenceGateway {
     }
 
     /** Returns how many times the Pushgateway was restarted because a request had crashed it. */
-    int restarts() {
-        return restarts;
+    int restartCount() {
+        return restartCount;
     }
 
     /**
      * Waits until all acknowledged writes are applied. The Pushgateway applies writes on one thread, in the order of
      * their responses.
      */
-    private void awaitWriter() throws IOException, InterruptedException {
-        barriers++;
-        Reply pushed = connection.send(Request.put(BARRIER_PATH, Pair.BARRIER + " " + barriers + "\n"));
-        if (mode.checked()) {
+    private void awaitPendingWrites() throws IOException, InterruptedException {
+        barrierCount++;
+        Reply pushed = connection.send(Request.put(BARRIER_PATH, GatewayPair.BARRIER + " " + barrierCount + "\n"));
+        if (mode.checksConsistency()) {
             return; // the response to a checked push comes only after the push is processed
         }
-        String goal = "\"" + Pair.BARRIER + "\":{";
-        String value = "\"value\":\"" + barriers + "\"";
+        String familyKey = "\"" + GatewayPair.BARRIER + "\":{";
+        String value = "\"value\":\"" + barrierCount + "\"";
         for (int tries = 0; tries < 5000; tries++) {
-            Reply shown = connection.send(Request.of("GET", "/api/v1/metrics"));
-            int family = shown.text().indexOf(goal);
-            if (family >= 0 && shown.text().indexOf(value, family) >= 0) {
+            Reply response = connection.send(Request.of("GET", "/api/v1/metrics"));
+            int familyOffset = response.text().indexOf(familyKey);
+            if (familyOffset >= 0 && response.text().indexOf(value, familyOffset) >= 0) {
                 return;
             }
-            if (shown.status() == 0) {
+            if (response.status() == 0) {
                 // An inconsistent native histogram crashes the Pushgateway's query handler, so fall back to a fixed
                 // delay.
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS * BLIND_POLLS);
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS * FALLBACK_DELAY_POLLS);
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new IOException("the Pushgateway does not show push " + barriers + ", which it answered by " + pushed);
+        throw new IOException("the Pushgateway does not show push " + barrierCount + ", which it answered by " + pushed);
     }
 
-    private void begin() throws IOException {
+    private void startProcess() throws IOException {
         process.start();
-        Waiting.until("the Pushgateway is ready", gateway::isReady);
+        Await.until("the Pushgateway is ready", gateway::isReady);
     }
 }

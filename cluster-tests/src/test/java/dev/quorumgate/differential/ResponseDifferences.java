@@ -1,14 +1,14 @@
 package dev.quorumgate.differential;
 
-import static dev.quorumgate.differential.Aspect.ALLOW;
-import static dev.quorumgate.differential.Aspect.BODY;
-import static dev.quorumgate.differential.Aspect.CONTENT_ENCODING;
-import static dev.quorumgate.differential.Aspect.CONTENT_TYPE;
-import static dev.quorumgate.differential.Aspect.STATUS;
+import static dev.quorumgate.differential.ComparedAspect.ALLOW;
+import static dev.quorumgate.differential.ComparedAspect.BODY;
+import static dev.quorumgate.differential.ComparedAspect.CONTENT_ENCODING;
+import static dev.quorumgate.differential.ComparedAspect.CONTENT_TYPE;
+import static dev.quorumgate.differential.ComparedAspect.STATUS;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.UnknownFieldSet;
-import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.wire.ProtobufFamilies;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Counter;
@@ -40,7 +40,7 @@ final class ResponseDifferences {
                             && step.pushgateway().status() == 405
                             && (step.quorumgate().status() == 200
                                     || step.request().target().contains("collect")),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(Request.of("HEAD", "/metrics"))),
             new KnownDifference(
                     "an unknown value of collect[]",
@@ -50,25 +50,25 @@ final class ResponseDifferences {
                     step -> step.request().target().matches(".*[?&]collect(\\[]|%5B%5D)=x")
                             && step.pushgatewayAccepts()
                             && step.quorumgate().status() == 400,
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(Request.of("GET", "/metrics?collect[]=x"))),
             new KnownDifference(
                     "gauge histograms in JSON",
                     "Gauge histograms in `/api/v1`",
                     "scrapes and the API should show everything that was pushed",
                     Set.of(BODY),
-                    step -> isJson(step) && step.pushgateway().text().contains("GAUGE_HISTOGRAM"),
-                    Mode.DEFAULT,
+                    step -> hasOnlyKnownJsonDifferences(step) && step.pushgateway().text().contains("GAUGE_HISTOGRAM"),
+                    GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "# TYPE h gaugehistogram\nh_count 1\n"), JSON)),
             new KnownDifference(
                     "a family without metrics in JSON",
                     "A protobuf family without metrics",
                     "the family is not stored",
                     Set.of(BODY),
-                    step -> isJson(step) && step.pushgateway().text().contains("\"metrics\":[]"),
-                    Mode.DEFAULT,
+                    step -> hasOnlyKnownJsonDifferences(step) && step.pushgateway().text().contains("\"metrics\":[]"),
+                    GatewayMode.DEFAULT,
                     List.of(
-                            PushedMessages.request(
+                            ProtobufFamilies.pushRequest(
                                     MetricFamily.newBuilder().setName("m").build()),
                             JSON)),
             new KnownDifference(
@@ -76,10 +76,10 @@ final class ResponseDifferences {
                     "A protobuf metric with values of several types",
                     "the value that fits the type of the family counts, as in a scrape",
                     Set.of(BODY),
-                    step -> isJson(step) && !namesOfAmbiguous(step).isEmpty(),
-                    Mode.DEFAULT,
+                    step -> hasOnlyKnownJsonDifferences(step) && !ambiguousFamilyNames(step).isEmpty(),
+                    GatewayMode.DEFAULT,
                     List.of(
-                            PushedMessages.request(MetricFamily.newBuilder()
+                            ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                                     .setName("m")
                                     .setType(MetricType.COUNTER)
                                     .addMetric(Metric.newBuilder()
@@ -92,10 +92,10 @@ final class ResponseDifferences {
                     "Unknown protobuf fields",
                     "scrapes should show everything that was pushed",
                     Set.of(BODY),
-                    Bodies::sameProtobufButUnknownFields,
-                    Mode.UTF8_NAMES,
+                    BodyComparison::matchesExceptUnknownFields,
+                    GatewayMode.UTF8_NAMES,
                     List.of(
-                            PushedMessages.request(MetricFamily.newBuilder()
+                            ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                                     .setName("m")
                                     .setType(MetricType.GAUGE)
                                     .addMetric(Metric.newBuilder()
@@ -117,8 +117,8 @@ final class ResponseDifferences {
                     "Names that collide after escaping",
                     "a scraper would refuse the scrape, or drop one of them at random",
                     Set.of(BODY),
-                    Bodies::sameProtobufButDoubledLabels,
-                    Mode.UTF8_NAMES,
+                    BodyComparison::matchesExceptDuplicateLabels,
+                    GatewayMode.UTF8_NAMES,
                     List.of(Request.put("/metrics/job/a/U__a_2e_b/1/a%20b/2", "m 1\n"), PROTOBUF)),
             new KnownDifference(
                     "GZIP in capitals",
@@ -130,7 +130,7 @@ final class ResponseDifferences {
                                     .filter(value -> value.contains("GZIP"))
                                     .isPresent()
                             && step.quorumgate().header("Content-Encoding").equals("gzip"),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(Request.of("GET", "/metrics", "Accept-Encoding: GZIP"))));
 
     private ResponseDifferences() {}
@@ -139,11 +139,11 @@ final class ResponseDifferences {
      * Returns whether the step queries all groups, and the JSON responses differ only in families with a known
      * difference.
      */
-    private static boolean isJson(Step step) {
-        Set<String> ambiguous = namesOfAmbiguous(step);
+    private static boolean hasOnlyKnownJsonDifferences(SequenceStep step) {
+        Set<String> ambiguous = ambiguousFamilyNames(step);
         return step.rawPath().equals(JSON.target())
                 && step.quorumgate().status() == 200
-                && Bodies.sameJsonBut((name, family) -> ambiguous.contains(name) || isKnownToDiffer(family), step);
+                && BodyComparison.isSameJsonExcept((name, family) -> ambiguous.contains(name) || isKnownToDiffer(family), step);
     }
 
     private static boolean isKnownToDiffer(JsonObject family) {
@@ -155,10 +155,10 @@ final class ResponseDifferences {
      * Returns the names of the pushed families in which a metric has values of several types, decoded as in
      * {@link Reply#text}.
      */
-    private static Set<String> namesOfAmbiguous(Step step) {
+    private static Set<String> ambiguousFamilyNames(SequenceStep step) {
         return step.requests()
-                .flatMap(each -> PushedMessages.of(each).stream())
-                .filter(PushedMessages::isAmbiguous)
+                .flatMap(each -> ProtobufFamilies.fromRequest(each).stream())
+                .filter(ProtobufFamilies::hasMultiTypeMetric)
                 .map(family -> family.getNameBytes().toString(StandardCharsets.ISO_8859_1))
                 .collect(Collectors.toSet());
     }

@@ -11,29 +11,29 @@ import java.util.List;
 final class Shrinker {
     private static final int TRIES_MAX = 150;
 
-    private final Sequences sequences;
+    private final SequenceRunner runner;
     private int tries;
 
-    Shrinker(Sequences sequences) {
-        this.sequences = sequences;
+    Shrinker(SequenceRunner runner) {
+        this.runner = runner;
     }
 
     /**
      * Returns the result of a sequence with fewer requests or lines that differs in the same aspects, or the given
      * result if no shorter sequence does.
      */
-    Sequences.Verdict shrink(Sequences.Verdict found) throws IOException, InterruptedException {
-        Sequences.Verdict best = found;
+    SequenceRunner.SequenceResult shrink(SequenceRunner.SequenceResult original) throws IOException, InterruptedException {
+        SequenceRunner.SequenceResult best = original;
         boolean shorter = true;
         while (shorter) {
             shorter = false;
-            for (List<Request> candidate : candidates(best.last().requests().toList())) {
+            for (List<Request> candidate : generateCandidates(best.lastStep().requests().toList())) {
                 if (tries++ > TRIES_MAX) {
                     return best;
                 }
-                Sequences.Verdict verdict = sequences.run(best.last().mode(), candidate);
-                if (!verdict.isClean() && aspects(verdict).equals(aspects(found))) {
-                    best = verdict;
+                SequenceRunner.SequenceResult result = runner.run(best.lastStep().mode(), candidate);
+                if (!result.hasNoFindings() && differingAspects(result).equals(differingAspects(original))) {
+                    best = result;
                     shorter = true;
                     break;
                 }
@@ -42,11 +42,11 @@ final class Shrinker {
         return best;
     }
 
-    private static List<Aspect> aspects(Sequences.Verdict verdict) {
-        return verdict.findings().stream().map(Difference::aspect).toList();
+    private static List<ComparedAspect> differingAspects(SequenceRunner.SequenceResult result) {
+        return result.findings().stream().map(Difference::aspect).toList();
     }
 
-    private static List<List<Request>> candidates(List<Request> requests) {
+    private static List<List<Request>> generateCandidates(List<Request> requests) {
         List<List<Request>> candidates = new ArrayList<>();
         for (int i = 0; i < requests.size() - 1; i++) {
             List<Request> fewer = new ArrayList<>(requests);
@@ -54,7 +54,7 @@ final class Shrinker {
             candidates.add(fewer);
         }
         for (int i = 0; i < requests.size(); i++) {
-            for (Request smaller : smaller(requests.get(i))) {
+            for (Request smaller : shrinkRequest(requests.get(i))) {
                 List<Request> changed = new ArrayList<>(requests);
                 changed.set(i, smaller);
                 candidates.add(changed);
@@ -63,10 +63,10 @@ final class Shrinker {
         return candidates;
     }
 
-    private static List<Request> smaller(Request request) {
+    private static List<Request> shrinkRequest(Request request) {
         if (request.header("Content-Encoding").isPresent()
                 || request.header("Content-Type").isPresent()) {
-            return request.headers().size() == 1 ? List.of() : withoutHeaders(request);
+            return request.headers().size() == 1 ? List.of() : variantsWithoutOneHeader(request);
         }
         List<Request> smaller = new ArrayList<>();
         List<String> lines =
@@ -79,13 +79,13 @@ final class Shrinker {
         return smaller;
     }
 
-    private static List<Request> withoutHeaders(Request request) {
-        List<Request> without = new ArrayList<>();
+    private static List<Request> variantsWithoutOneHeader(Request request) {
+        List<Request> variants = new ArrayList<>();
         for (String header : request.headers()) {
             List<String> fewer = new ArrayList<>(request.headers());
             fewer.remove(header);
-            without.add(new Request(request.method(), request.target(), fewer, request.body()));
+            variants.add(new Request(request.method(), request.target(), fewer, request.body()));
         }
-        return without;
+        return variants;
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorumgate.differential;
 
-import static dev.quorumgate.differential.Aspect.BODY;
-import static dev.quorumgate.differential.Aspect.HELP;
-import static dev.quorumgate.differential.Aspect.SHOWN;
-import static dev.quorumgate.differential.Aspect.STATUS;
+import static dev.quorumgate.differential.ComparedAspect.BODY;
+import static dev.quorumgate.differential.ComparedAspect.HELP;
+import static dev.quorumgate.differential.ComparedAspect.SHOWN;
+import static dev.quorumgate.differential.ComparedAspect.STATUS;
 
-import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.wire.ProtobufFamilies;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Gauge;
@@ -28,13 +28,13 @@ final class StateDifferences {
                     "Only some pushes state the type of a counter or gauge",
                     "a script that adds a TYPE line could never push again while other groups have none",
                     Set.of(STATUS, BODY, SHOWN),
-                    step -> step.mode().checked()
-                            && step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)
+                    step -> step.mode().checksConsistency()
+                            && step.pushgateway().text().startsWith(ErrorMessageComparison.INCONSISTENT)
                             && step.pushgateway().text().contains(" is not a")
                             && step.quorumgateAccepts(),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     // The Pushgateway accepts one in six of these pushes, depending on its random comparison order.
-                    followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\n")),
+                    withPushesToManyJobs(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\n")),
             new KnownDifference(
                     "the gateway's own metrics without a type",
                     "An untyped pushed metric shares its name with a gateway metric",
@@ -43,18 +43,18 @@ final class StateDifferences {
                     step -> step.pushgateway()
                             .text()
                             .matches("(?s).*gathered metric family \\w+ has type UNTYPED but.*"),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "process_open_fds 1\n"))),
             new KnownDifference(
                     "a refused push breaks scrapes",
                     "A push conflicts with other groups",
                     "the Pushgateway stores the times of a refused push even if they contradict other groups",
                     Set.of(STATUS, SHOWN, BODY),
-                    step -> step.mode().checked()
-                            && step.pushgatewayShown().status() == 500
-                            && step.quorumgateShown().status() == 200
+                    step -> step.mode().checksConsistency()
+                            && step.pushgatewayScrape().status() == 500
+                            && step.quorumgateScrape().status() == 200
                             && step.quorumgate().status() == 400,
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(
                             Request.put("/metrics/job/a", "m 1\n"),
                             Request.put("/metrics/job/a/instance@base64/=", "m 1\n"))),
@@ -63,10 +63,10 @@ final class StateDifferences {
                     "A conflicting push with the consistency check disabled",
                     "the series that was pushed first stays exposed",
                     Set.of(SHOWN),
-                    step -> step.bothTakeUnchecked()
-                            && step.pushgatewayShown().status() == 500
-                            && step.quorumgateShown().status() == 200,
-                    Mode.UNCHECKED,
+                    step -> step.bothAcceptUnchecked()
+                            && step.pushgatewayScrape().status() == 500
+                            && step.quorumgateScrape().status() == 200,
+                    GatewayMode.UNCHECKED,
                     List.of(
                             Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"),
                             Request.put("/metrics/job/b", "# TYPE m counter\nm 1\n"))),
@@ -75,15 +75,15 @@ final class StateDifferences {
                     "A protobuf metric with values of several types",
                     "the value that fits the type of the family counts, whatever other groups hold",
                     Set.of(SHOWN, BODY),
-                    step -> !step.mode().checked()
+                    step -> !step.mode().checksConsistency()
                             && step.requests()
-                                    .flatMap(each -> PushedMessages.of(each).stream())
-                                    .anyMatch(PushedMessages::isAmbiguous)
+                                    .flatMap(each -> ProtobufFamilies.fromRequest(each).stream())
+                                    .anyMatch(ProtobufFamilies::hasMultiTypeMetric)
                             && step.quorumgate().status() == step.pushgateway().status(),
-                    Mode.UNCHECKED,
+                    GatewayMode.UNCHECKED,
                     List.of(
                             Request.put("/metrics/job/b", "# TYPE m gauge\nm 5\n"),
-                            PushedMessages.request(MetricFamily.newBuilder()
+                            ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                                     .setName("m")
                                     .setType(MetricType.UNTYPED)
                                     .addMetric(Metric.newBuilder()
@@ -96,13 +96,13 @@ final class StateDifferences {
                     "scrapes of the Pushgateway end in the middle",
                     Set.of(STATUS, BODY, SHOWN),
                     step -> hasGaugeHistogram(step)
-                            && (step.bothTakeUnchecked()
-                                    || (isAboutGaugeHistogram(step.quorumgate())
+                            && (step.bothAcceptUnchecked()
+                                    || (isGaugeHistogramError(step.quorumgate())
                                             && (step.pushgatewayAccepts()
-                                                    || step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)))),
-                    Mode.DEFAULT,
+                                                    || step.pushgateway().text().startsWith(ErrorMessageComparison.INCONSISTENT)))),
+                    GatewayMode.DEFAULT,
                     // The Pushgateway rejects one in six of these pushes, depending on its random comparison order.
-                    followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge_histogram\nm_count 1\n"), "m 1\n")),
+                    withPushesToManyJobs(Request.put("/metrics/job/a", "# TYPE m gauge_histogram\nm_count 1\n"), "m 1\n")),
             new KnownDifference(
                     "families of the Go runtime",
                     "`go_*` metrics",
@@ -110,24 +110,24 @@ final class StateDifferences {
                     Set.of(STATUS, SHOWN, BODY),
                     step -> step.pushgateway().text().contains("gathered metric family go_")
                             || step.pushgateway().text().contains("metric \"go_"),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "go_goroutines 1\n"))),
             new KnownDifference(
                     "families of Quorumgate",
                     "Metric names starting with `quorumgate_`",
                     "a pushed metric should not look like one of the gateway's",
                     Set.of(STATUS, SHOWN, BODY),
-                    step -> step.request().plainBody().contains("quorumgate_")
-                            && (step.bothTakeUnchecked() || step.quorumgateRefuses(400, ErrorTexts.INCONSISTENT)),
-                    Mode.DEFAULT,
+                    step -> step.request().bodyText().contains("quorumgate_")
+                            && (step.bothAcceptUnchecked() || step.quorumgateRejects(400, ErrorMessageComparison.INCONSISTENT)),
+                    GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "quorumgate_x 1\n"))),
             new KnownDifference(
                     "a pushed failure time",
                     "`push_time_seconds` or `push_failure_time_seconds` in a push",
                     "the gateway sets these times",
                     Set.of(STATUS, SHOWN, BODY, HELP),
-                    step -> step.pushedTexts().anyMatch(text -> text.contains("push_failure_time_seconds")),
-                    Mode.DEFAULT,
+                    step -> step.pushedBodies().anyMatch(text -> text.contains("push_failure_time_seconds")),
+                    GatewayMode.DEFAULT,
                     List.of(
                             Request.put("/metrics/job/a", "m 1\n"),
                             Request.put("/metrics/job/a", "push_failure_time_seconds 5\n"))),
@@ -137,18 +137,18 @@ final class StateDifferences {
                     "it is invisible, so it should not conflict with other pushes",
                     Set.of(STATUS, SHOWN, BODY),
                     step -> (step.pushgateway().status() == 400
-                                    || step.pushgatewayShown().status() == 500
+                                    || step.pushgatewayScrape().status() == 500
                                     || step.request().method().equals("GET"))
                             && (step.quorumgate().status() == 200
                                     || step.pushgateway().text().contains(" collides with "))
-                            && step.quorumgateShown().status() == 200
+                            && step.quorumgateScrape().status() == 200
                             && step.requests()
-                                    .flatMap(each -> PushedMessages.of(each).stream())
+                                    .flatMap(each -> ProtobufFamilies.fromRequest(each).stream())
                                     .map(MetricFamily::getMetricCount)
                                     .anyMatch(count -> count == 0),
-                    Mode.DEFAULT,
+                    GatewayMode.DEFAULT,
                     List.of(
-                            PushedMessages.request(MetricFamily.newBuilder()
+                            ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                                     .setName("h")
                                     .setType(MetricType.HISTOGRAM)
                                     .build()),
@@ -158,25 +158,25 @@ final class StateDifferences {
                     "A push has several errors",
                     "a push is compared with other groups only if it is valid itself",
                     Set.of(BODY),
-                    step -> step.pushgateway().text().startsWith(ErrorTexts.INCONSISTENT)
-                            && step.quorumgateRefuses(400, ErrorTexts.INCONSISTENT)
+                    step -> step.pushgateway().text().startsWith(ErrorMessageComparison.INCONSISTENT)
+                            && step.quorumgateRejects(400, ErrorMessageComparison.INCONSISTENT)
                             // The Pushgateway stops at a name collision if it finds that error first.
-                            && (!step.quorumgateRefuses(400, " group {")
+                            && (!step.quorumgateRejects(400, " group {")
                                     || step.pushgateway().text().contains(" collides with "))
-                            && step.before().stream().anyMatch(Request::pushes),
-                    Mode.DEFAULT,
+                            && step.previousRequests().stream().anyMatch(Request::isPush),
+                    GatewayMode.DEFAULT,
                     // The error that the Pushgateway reports depends on its random comparison order.
-                    followedByMany(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\nm 1\n")),
+                    withPushesToManyJobs(Request.put("/metrics/job/a", "# TYPE m gauge\nm 1\n"), "m 1\nm 1\n")),
             new KnownDifference(
                     "an empty HELP",
                     "An empty HELP text in protobuf",
                     "it has no meaning",
                     Set.of(HELP),
-                    step -> helpsThatDiffer(step).anyMatch(each -> isEmptyInPushgateway(step, each))
-                            && helpsThatDiffer(step)
-                                    .allMatch(each -> isEmptyInPushgateway(step, each) || isOfAPush(step, each)),
-                    Mode.DEFAULT,
-                    List.of(PushedMessages.request(MetricFamily.newBuilder()
+                    step -> differingHelpLines(step).anyMatch(each -> isHelpEmptyInPushgateway(step, each))
+                            && differingHelpLines(step)
+                                    .allMatch(each -> isHelpEmptyInPushgateway(step, each) || wasHelpPushed(step, each)),
+                    GatewayMode.DEFAULT,
+                    List.of(ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                             .setName("m")
                             .setHelp("")
                             .setType(MetricType.UNTYPED)
@@ -188,8 +188,8 @@ final class StateDifferences {
                     "HELP texts differ between groups",
                     "the same text each time",
                     Set.of(HELP),
-                    step -> helpsThatDiffer(step).allMatch(each -> isOfAPush(step, each)),
-                    Mode.DEFAULT,
+                    step -> differingHelpLines(step).allMatch(each -> wasHelpPushed(step, each)),
+                    GatewayMode.DEFAULT,
                     List.of(
                             Request.put("/metrics/job/a", "# HELP m one\nm 1\n"),
                             Request.put("/metrics/job/a", "m 1\n"))));
@@ -200,51 +200,51 @@ final class StateDifferences {
      * Returns the first request followed by pushes of one body to many jobs, so that the outcome does not depend on the
      * Pushgateway's random comparison order.
      */
-    private static List<Request> followedByMany(Request first, String body) {
-        Stream<Request> many = Stream.of("bcdefghijkl".split("")).map(job -> Request.put("/metrics/job/" + job, body));
-        return Stream.concat(Stream.of(first), many).toList();
+    private static List<Request> withPushesToManyJobs(Request first, String body) {
+        Stream<Request> pushes = Stream.of("bcdefghijkl".split("")).map(job -> Request.put("/metrics/job/" + job, body));
+        return Stream.concat(Stream.of(first), pushes).toList();
     }
 
-    private static Stream<Map.Entry<String, String>> helpsThatDiffer(Step step) {
-        Map<String, String> pushgateway = step.pushgatewayShown().helps();
-        return step.quorumgateShown().helps().entrySet().stream()
+    private static Stream<Map.Entry<String, String>> differingHelpLines(SequenceStep step) {
+        Map<String, String> pushgateway = step.pushgatewayScrape().helpLines();
+        return step.quorumgateScrape().helpLines().entrySet().stream()
                 .filter(each -> !each.getValue().equals(pushgateway.get(each.getKey())));
     }
 
-    private static boolean isEmptyInPushgateway(Step step, Map.Entry<String, String> quorumgate) {
-        String name = Pattern.quote(quorumgate.getKey());
-        return quorumgate.getValue().isEmpty()
-                && step.pushgatewayShown()
-                        .helps()
-                        .getOrDefault(quorumgate.getKey(), "")
+    private static boolean isHelpEmptyInPushgateway(SequenceStep step, Map.Entry<String, String> quorumgateHelp) {
+        String name = Pattern.quote(quorumgateHelp.getKey());
+        return quorumgateHelp.getValue().isEmpty()
+                && step.pushgatewayScrape()
+                        .helpLines()
+                        .getOrDefault(quorumgateHelp.getKey(), "")
                         .matches("# HELP (" + name + "|\"" + name + "\") ");
     }
 
-    private static boolean isOfAPush(Step step, Map.Entry<String, String> quorumgate) {
-        return step.pushedTexts()
-                .anyMatch(text -> text.contains(quorumgate.getKey()) && isPushed(text, quorumgate.getValue()));
+    private static boolean wasHelpPushed(SequenceStep step, Map.Entry<String, String> quorumgateHelp) {
+        return step.pushedBodies()
+                .anyMatch(text -> text.contains(quorumgateHelp.getKey()) && containsHelp(text, quorumgateHelp.getValue()));
     }
 
-    private static boolean isPushed(String text, String help) {
-        return help.isEmpty() || loose(text).contains(loose(help.split(" ", 4)[3]));
+    private static boolean containsHelp(String text, String help) {
+        return help.isEmpty() || stripEscapes(text).contains(stripEscapes(help.split(" ", 4)[3]));
     }
 
     /** Removes backslashes, quotes, newlines and the letter n, so that escaped and unescaped text compare equal. */
-    private static String loose(String text) {
+    private static String stripEscapes(String text) {
         return text.replaceAll("[\\\\\"n\\n]", "");
     }
 
-    private static boolean isAboutGaugeHistogram(Reply refusal) {
+    private static boolean isGaugeHistogramError(Reply refusal) {
         String text = refusal.text();
-        return text.startsWith(ErrorTexts.INCONSISTENT)
+        return text.startsWith(ErrorMessageComparison.INCONSISTENT)
                 && (text.contains("collides with")
                         || text.toLowerCase(Locale.ROOT).contains("gauge_histogram"));
     }
 
-    private static boolean hasGaugeHistogram(Step step) {
+    private static boolean hasGaugeHistogram(SequenceStep step) {
         return step.requests()
-                .anyMatch(request -> request.plainBody().matches("(?si).*TYPE\\s+\\S+\\s+gauge_?histogram.*")
-                        || PushedMessages.of(request).stream()
+                .anyMatch(request -> request.bodyText().matches("(?si).*TYPE\\s+\\S+\\s+gauge_?histogram.*")
+                        || ProtobufFamilies.fromRequest(request).stream()
                                 .anyMatch(each -> each.getType() == MetricType.GAUGE_HISTOGRAM));
     }
 }

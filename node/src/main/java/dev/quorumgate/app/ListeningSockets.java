@@ -29,26 +29,26 @@ final class ListeningSockets {
     private static final Pattern LISTENER = Pattern.compile(
             " *\\d+: (?<host>\\p{XDigit}+):(?<port>\\p{XDigit}+) \\S+ 0A \\S+ \\S+ \\S+ +(?<user>\\d+) .*");
 
-    private final List<ListenAddress> ofNode = new ArrayList<>();
-    private final List<ListenAddress> ofOthers = new ArrayList<>();
+    private final List<ListenAddress> nodeAddresses = new ArrayList<>();
+    private final List<ListenAddress> otherAddresses = new ArrayList<>();
 
     private ListeningSockets() {}
 
     /**
      * Reads the listening sockets, or returns empty if the node has exited or is hidden from this process.
      *
-     * @param process the node's directory in {@code /proc}
+     * @param procDirectory the node's directory in {@code /proc}
      */
-    static Optional<ListeningSockets> read(Path process) {
+    static Optional<ListeningSockets> read(Path procDirectory) {
         try {
-            Matcher user = USER.matcher(Files.readString(process.resolve("status")));
+            Matcher user = USER.matcher(Files.readString(procDirectory.resolve("status")));
             if (!user.find()) {
                 return Optional.empty();
             }
             ListeningSockets sockets = new ListeningSockets();
-            for (Path table : List.of(process.resolve("net/tcp"), process.resolve("net/tcp6"))) {
+            for (Path table : List.of(procDirectory.resolve("net/tcp"), procDirectory.resolve("net/tcp6"))) {
                 if (Files.exists(table)) { // IPv6 can be disabled
-                    sockets.add(table, user.group(1));
+                    sockets.readSocketTable(table, user.group(1));
                 }
             }
             return Optional.of(sockets);
@@ -61,23 +61,23 @@ final class ListeningSockets {
      * Returns whether another user's socket may conflict with the address. The result is uncertain, because the listing
      * does not show whether an IPv6 wildcard also covers IPv4.
      */
-    boolean mayBlock(ListenAddress address) {
-        return !ofNode.contains(address.resolved()) && ofOthers.stream().anyMatch(address::overlaps);
+    boolean mayConflictWith(ListenAddress address) {
+        return !nodeAddresses.contains(address.resolve()) && otherAddresses.stream().anyMatch(address::overlaps);
     }
 
-    private void add(Path table, String nodeUser) throws IOException {
+    private void readSocketTable(Path table, String nodeUser) throws IOException {
         try (Stream<String> rows = Files.lines(table)) {
             for (Matcher row :
                     rows.map(LISTENER::matcher).filter(Matcher::matches).toList()) {
                 ListenAddress address =
-                        new ListenAddress(host(row.group("host")), Integer.parseInt(row.group("port"), 16));
-                (nodeUser.equals(row.group("user")) ? ofNode : ofOthers).add(address);
+                        new ListenAddress(parseHost(row.group("host")), Integer.parseInt(row.group("port"), 16));
+                (nodeUser.equals(row.group("user")) ? nodeAddresses : otherAddresses).add(address);
             }
         }
     }
 
     /** Parses a hexadecimal IP address, which the kernel prints as 32-bit words in native byte order. */
-    private static String host(String hex) throws UnknownHostException {
+    private static String parseHost(String hex) throws UnknownHostException {
         ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
         bytes.asIntBuffer().put(ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer());
         return InetAddress.getByAddress(bytes.array()).getHostAddress();

@@ -18,17 +18,17 @@ import java.util.stream.Stream;
 /** The entry point of {@code quorumgate}. Runs either a node or a CLI command, depending on the arguments. */
 public final class Main {
     /** The CLI commands that work on data files, and may therefore load server libraries that log. */
-    private static final Set<String> WORK_ON_FILES = Set.of("backup", "recover");
+    private static final Set<String> DATA_FILE_COMMANDS = Set.of("backup", "recover");
 
     private Main() {}
 
-    public static void main(String[] all) {
+    public static void main(String[] rawArguments) {
         configureNetty();
         HttpRequests.allowHostHeader();
         // Unset variables in startup scripts produce empty arguments before a node's flags.
-        List<String> arguments = SubcommandFinder.first(
-                Arrays.stream(all).dropWhile(String::isEmpty).toList());
-        if (arguments.isEmpty() && all.length > 0) {
+        List<String> arguments = SubcommandFinder.moveCommandToFront(
+                Arrays.stream(rawArguments).dropWhile(String::isEmpty).toList());
+        if (arguments.isEmpty() && rawArguments.length > 0) {
             System.err.println(
                     "quorumgate: the command is empty; 'quorumgate help' lists the commands, 'quorumgate serve' runs a node");
             System.exit(NodeExitCode.USAGE.number());
@@ -36,14 +36,14 @@ public final class Main {
         String command = arguments.isEmpty() ? "" : arguments.get(0);
         switch (command) {
             case "serve" -> ServeCommand.run(arguments.subList(1, arguments.size()));
-            case "--version" -> System.out.print(BuildInfo.load().text());
+            case "--version" -> System.out.print(BuildInfo.load().formatVersionOutput());
             case "help" ->
-                help(arguments.stream()
+                printHelp(arguments.stream()
                         .skip(1)
                         .takeWhile(word -> !word.startsWith("-"))
                         .toList());
-            case "--help", "-h" -> help(List.of());
-            case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.flagsText());
+            case "--help", "-h" -> printHelp(List.of());
+            case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.formatFlagHelp());
             default -> {
                 // Like the Pushgateway, start a server if there are only flags, or no arguments.
                 if (command.isEmpty()
@@ -52,39 +52,39 @@ public final class Main {
                     ServeCommand.run(arguments);
                     return;
                 }
-                if (WORK_ON_FILES.contains(command)) {
+                if (DATA_FILE_COMMANDS.contains(command)) {
                     Logging.silence();
                 }
-                System.exit(Cli.run(arguments, writer(System.out), writer(System.err)));
+                System.exit(Cli.run(arguments, newUtf8Writer(System.out), newUtf8Writer(System.err)));
             }
         }
     }
 
     /** Sets default system properties for both shaded copies of Netty, in gRPC and in Ratis. */
     static void configureNetty() {
-        for (String copy : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
+        for (String shadedPrefix : List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty")) {
             // 512 KiB of buffers for each core, instead of 2 to 4 MiB.
-            System.getProperties().putIfAbsent(copy + ".io.netty.allocator.maxOrder", "6");
+            System.getProperties().putIfAbsent(shadedPrefix + ".io.netty.allocator.maxOrder", "6");
             // Netty's buffer events would load Java Flight Recorder even if nothing is being recorded.
-            System.getProperties().putIfAbsent(copy + ".io.netty.jfr.enabled", "false");
+            System.getProperties().putIfAbsent(shadedPrefix + ".io.netty.jfr.enabled", "false");
         }
     }
 
-    private static void help(List<String> about) {
-        if (about.isEmpty()) {
+    private static void printHelp(List<String> topic) {
+        if (topic.isEmpty()) {
             System.out.print(Cli.usage());
-        } else if (about.get(0).equals("flags")) {
+        } else if (topic.get(0).equals("flags")) {
             System.out.print(Cli.sharedFlags());
-        } else if (about.get(0).equals("serve")) {
+        } else if (topic.get(0).equals("serve")) {
             ServeCommand.run(List.of("--help"));
         } else {
-            List<String> asked =
-                    Stream.concat(about.stream(), Stream.of("--help")).toList();
-            System.exit(Cli.run(asked, writer(System.out), writer(System.err)));
+            List<String> helpArguments =
+                    Stream.concat(topic.stream(), Stream.of("--help")).toList();
+            System.exit(Cli.run(helpArguments, newUtf8Writer(System.out), newUtf8Writer(System.err)));
         }
     }
 
-    private static PrintWriter writer(PrintStream stream) {
+    private static PrintWriter newUtf8Writer(PrintStream stream) {
         return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
     }
 }

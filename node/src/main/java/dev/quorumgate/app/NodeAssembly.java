@@ -107,24 +107,24 @@ final class NodeAssembly implements Closeable {
      * How long to wait for a stopping process to release the data directory. Equals the stop timeout of the packaged
      * systemd unit.
      */
-    static final Duration PREDECESSOR_MAX = Duration.ofSeconds(90);
+    static final Duration DIRECTORY_LOCK_TIMEOUT = Duration.ofSeconds(90);
 
-    private static final long READINESS_PAUSE_MILLIS = 500;
-    private static final long FRESHNESS_PAUSE_MILLIS_MIN = 500;
+    private static final long READINESS_PERIOD_MILLIS = 500;
+    private static final long FRESHNESS_PERIOD_MILLIS_MIN = 500;
 
     private final NodeConfig config;
     private final Supervisor supervisor;
-    private final ShutdownHook termination;
-    private final NodeHealthState condition;
+    private final ShutdownHook shutdownHook;
+    private final NodeHealthState healthState;
     private final PushSettings pushSettings;
     private final HeapBudgets heap = HeapBudgets.ofThisProcess();
-    private final MemoryBudget parsing = MemoryBudget.forParsing(heap);
+    private final MemoryBudget parseBudget = MemoryBudget.forParsing(heap);
     private final BuildInfo build = BuildInfo.load();
     private final Instant startedAt = Instant.now();
-    private final Closer parts = new Closer();
+    private final Closer components = new Closer();
 
     private final RefusalLog refusals = new RefusalLog();
-    private volatile @Nullable DataDirectory data;
+    private volatile @Nullable DataDirectory dataDirectory;
     private volatile String webUrl = "";
 
     /** Drains the node before any component is closed. A no-op until the node first becomes ready. */
@@ -135,7 +135,7 @@ final class NodeAssembly implements Closeable {
             WebConfigFile webConfig,
             Optional<NodeTls> tls,
             DataDirectory.Identity identity,
-            NodeIdentity own,
+            NodeIdentity nodeIdentity,
             Optional<PushgatewayTakeover> takeover) {}
 
     /**
@@ -154,7 +154,7 @@ final class NodeAssembly implements Closeable {
             CommandLog commands) {}
 
     /** The servers and services that later startup steps need. */
-    private record Ports(
+    private record Servers(
             HttpServer http,
             NodeAdmin admin,
             WarmUp warmUp,
@@ -164,13 +164,13 @@ final class NodeAssembly implements Closeable {
     /**
      * Creates a node without starting it.
      *
-     * @param termination shuts down the process on an HTTP request, or when the disk is nearly full
+     * @param shutdownHook shuts down the process on an HTTP request, or when the disk is nearly full
      */
-    NodeAssembly(NodeConfig config, Supervisor supervisor, ShutdownHook termination) {
+    NodeAssembly(NodeConfig config, Supervisor supervisor, ShutdownHook shutdownHook) {
         this.config = config;
         this.supervisor = supervisor;
-        this.termination = termination;
-        this.condition = new NodeHealthState(config, heap, Clock.systemUTC());
+        this.shutdownHook = shutdownHook;
+        this.healthState = new NodeHealthState(config, heap, Clock.systemUTC());
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
     }
 
@@ -184,16 +184,16 @@ final class NodeAssembly implements Closeable {
                 .addKeyValue("version", build.version())
                 .addKeyValue("java", build.javaVersion())
                 .log("starting Quorumgate");
-        HeapFlagsCheck.withOtherWarnings(config).forEach(logger::warn);
-        HeapFlagsCheck.requireRoom(config.push());
+        HeapFlagsCheck.allConfigWarnings(config).forEach(logger::warn);
+        HeapFlagsCheck.requireEntryBufferFits(config.push());
 
-        parts.opened("heap sizer", HeapSizer.start());
+        components.register("heap sizer", HeapSizer.start());
         Storage storage = openStorage();
         Replication replication = createReplication(storage);
-        Ports ports = openPorts(storage, replication);
-        joinCluster(storage, replication, ports);
-        startTasks(storage, replication, ports);
-        reportReady(storage, replication, ports);
+        Servers servers = startServers(storage, replication);
+        joinCluster(storage, replication, servers);
+        startBackgroundTasks(storage, replication, servers);
+        reportReady(storage, replication, servers);
     }
 
     /**
@@ -201,24 +201,24 @@ final class NodeAssembly implements Closeable {
      * untouched.
      */
     private Storage openStorage() throws IOException, InterruptedException {
-        WebConfigFile webConfig = parts.opened(
+        WebConfigFile webConfig = components.register(
                 "web configuration", WebConfigFile.open(config.web().configFile()));
         logAddresses(config.cluster());
         Optional<NodeTls> tls = NodeTls.open(config.cluster());
-        tls.ifPresent(each -> parts.opened("certificates", each));
-        DataDirectory directory = parts.opened(
-                "data directory", DataDirectory.openAfterStop(config.storage(), PREDECESSOR_MAX, logger::info));
-        data = directory;
-        BootstrapRestore.clearInterrupted(config, directory);
-        DiskSpaceMonitor.requireRoom(config.storage(), config.storageReserveBytes());
-        BootstrapRestore.runIfAlone(config, directory);
-        Optional<PushgatewayTakeover> takeover = PushgatewayTakeover.due(config);
+        tls.ifPresent(each -> components.register("certificates", each));
+        DataDirectory directory = components.register(
+                "data directory", DataDirectory.openAfterShutdown(config.storage(), DIRECTORY_LOCK_TIMEOUT, logger::info));
+        dataDirectory = directory;
+        BootstrapRestore.cleanUpInterruptedRestore(config, directory);
+        DiskSpaceMonitor.requireFreeSpace(config.storage(), config.storageReserveBytes());
+        BootstrapRestore.runIfSingleNode(config, directory);
+        Optional<PushgatewayTakeover> takeover = PushgatewayTakeover.findPending(config);
         if (takeover.isPresent()) {
-            takeover.get().begin();
+            takeover.get().markPending();
             supervisor.readiness().setTakingOver(true);
         }
-        DataDirectory.Identity identity = DataDirectoryCheck.of(directory, config.cluster());
-        directory.rememberStart(new ServeCommandLine(config.shownFlags().given()));
+        DataDirectory.Identity identity = DataDirectoryCheck.loadOrCreateIdentity(directory, config.cluster());
+        directory.recordCommandLine(new ServeCommandLine(config.displayFlags().explicitFlags()));
         return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover);
     }
 
@@ -226,39 +226,39 @@ final class NodeAssembly implements Closeable {
     private Replication createReplication(Storage storage) throws IOException {
         WebConfigFile webConfig = storage.webConfig();
         Optional<NodeTls> tls = storage.tls();
-        NodeIdentity own = storage.own();
-        RpcChannels channels = parts.opened("channels", new RpcChannels(tls.map(NodeTls::rpc)));
-        PeerClient client = new PeerClient(own::clusterId, channels);
+        NodeIdentity nodeIdentity = storage.nodeIdentity();
+        RpcChannels channels = components.register("channels", new RpcChannels(tls.map(NodeTls::rpcTls)));
+        PeerClient client = new PeerClient(nodeIdentity::clusterId, channels);
         BootstrapHandshake handshake =
-                new BootstrapHandshake(own, config.restoreFrom().isPresent());
+                new BootstrapHandshake(nodeIdentity, config.restoreFrom().isPresent());
         ClusterBootstrap bootstrap = new ClusterBootstrap(
                 config.cluster(),
-                own,
+                nodeIdentity,
                 client,
                 handshake,
-                new JoinLoop.Software(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
-        RaftNode node = parts.opened("replication", raftNode(bootstrap, client, tls.map(NodeTls::members)));
-        supervisor.announceBy(new ExitNotice(node, client)::send);
-        supervisor.closeAtEnd(node::closeStore);
+                new JoinLoop.VersionInfo(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
+        RaftNode node = components.register("replication", createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls)));
+        supervisor.setFaultListener(new ExitNotice(node, client)::send);
+        supervisor.setExitCleanup(node::closeStore);
 
-        NodeAlarms.WatchedFiles files = new NodeAlarms.WatchedFiles(
-                () -> tls.flatMap(NodeTls::problem).or(webConfig::problem), () -> tls.map(NodeTls::endForMembers));
-        Closer watches = parts.opened("alarms", new Closer());
-        NodeAlarms alarms = new NodeAlarms(config, condition, node, client, files, supervisor, termination, watches);
+        NodeAlarms.MonitoredFiles files = new NodeAlarms.MonitoredFiles(
+                () -> tls.flatMap(NodeTls::certificateProblem).or(webConfig::reloadError), () -> tls.map(NodeTls::memberCertificateExpiry));
+        Closer monitors = components.register("alarms", new Closer());
+        NodeAlarms alarms = new NodeAlarms(config, healthState, node, client, files, supervisor, shutdownHook, monitors);
 
-        TakeoverGate gate = new TakeoverGate(this::unreadyBecause);
-        StateReader ownReader = new MembershipCheckingReader(node, node.foreignMembership());
+        TakeoverGate gate = new TakeoverGate(this::notReadyReason);
+        StateReader checkingReader = new MembershipCheckingReader(node, node.foreignMembership());
         StateReader reader = storage.takeover().isEmpty()
-                ? ownReader
-                : gate.before(ownReader, config.scrape().timeout());
+                ? checkingReader
+                : gate.wrap(checkingReader, config.scrape().timeout());
         CommandLog commands = storage.takeover().isEmpty()
                 ? node.commandLog()
-                : gate.before(node.commandLog(), config.push().timeout());
+                : gate.wrap(node.commandLog(), config.push().timeout());
         supervisor
                 .readiness()
-                .askAlso(() -> node.foreignMembership()
-                        .refusal()
-                        .or(() -> node.participation().asideBecause()));
+                .setReadinessCheck(() -> node.foreignMembership()
+                        .rejectionReason()
+                        .or(() -> node.fencingState().fencingReason()));
         return new Replication(node, channels, client, handshake, bootstrap, alarms, gate, reader, commands);
     }
 
@@ -266,110 +266,110 @@ final class NodeAssembly implements Closeable {
      * Starts the servers for other members, operators and clients. This precedes bootstrap, because members need each
      * other's admin ports to form a cluster.
      */
-    private Ports openPorts(Storage storage, Replication replication) throws IOException {
+    private Servers startServers(Storage storage, Replication replication) throws IOException {
         WebConfigFile webConfig = storage.webConfig();
         Optional<NodeTls> tls = storage.tls();
         RaftNode node = replication.node();
         NodeAlarms alarms = replication.alarms();
-        NodeAdmin admin = parts.opened("node admin", nodeAdmin(storage.own(), replication));
+        NodeAdmin admin = components.register("node admin", createNodeAdmin(storage.nodeIdentity(), replication));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
         NodeBackups backups =
-                new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::damaged);
-        alarms.checkSnapshotsBy(backups::isReadable);
-        Optional<ScheduledBackups> schedule = backupSchedule(node, backups, lastBackup);
-        HostDiagnosticsCollector host = new HostDiagnosticsCollector(config, webConfig, schedule, condition.heapUse());
+                new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::onSnapshotCorrupt);
+        alarms.setSnapshotCheck(backups::isSnapshotReadable);
+        Optional<ScheduledBackups> schedule = createScheduledBackups(node, backups, lastBackup);
+        HostDiagnosticsCollector diagnostics = new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
 
-        NodeMetrics metrics = metrics(storage.identity(), node, alarms, lastBackup);
-        metrics.showScheduledBackups(() -> schedule.map(ScheduledBackups::status));
-        RuleMetrics ruleMetrics = metrics.showRules(node::latest, node::tableQuota);
-        metrics.showCertificates(() -> certificateEnds(tls, webConfig));
+        NodeMetrics metrics = createMetrics(storage.identity(), node, alarms, lastBackup);
+        metrics.registerBackupStatus(() -> schedule.map(ScheduledBackups::status));
+        RuleMetrics ruleMetrics = metrics.registerRuleMetrics(node::latestView, node::tableQuota);
+        metrics.registerCertificateExpiry(() -> certificateExpiries(tls, webConfig));
         CommandAppender appender = new CommandAppender(replication.commands());
-        NodeServices services = services(storage.identity(), node, replication.reader(), appender, metrics, admin);
+        NodeServices services = createServices(storage.identity(), node, replication.reader(), appender, metrics, admin);
 
-        PeerEndpoint peers = parts.opened(
+        PeerEndpoint peerEndpoint = components.register(
                 "peer service",
-                new PeerEndpoint(storage.own()::clusterId, replication.handshake(), node, admin::reportAt, alarms));
-        AdminEndpoint operators = parts.opened(
+                new PeerEndpoint(storage.nodeIdentity()::clusterId, replication.handshake(), node, admin::reportWhenApplied, alarms));
+        AdminEndpoint adminEndpoint = components.register(
                 "admin service",
-                adminEndpoint(
-                        admin, replication.channels(), services, node, appender, lastBackup.recording(backups), host));
-        RpcServer rpc = parts.opened(
+                createAdminEndpoint(
+                        admin, replication.channels(), services, node, appender, lastBackup.withTimeRecording(backups), diagnostics));
+        RpcServer rpc = components.register(
                 "admin port",
                 startRpcServer(
                         config.cluster().adminListenAddress(),
-                        tls.map(NodeTls::rpc),
-                        List.of(peers.bindService(), operators.definition())));
-        parts.opened("health over gRPC", reportHealth(rpc));
+                        tls.map(NodeTls::rpcTls),
+                        List.of(peerEndpoint.bindService(), adminEndpoint.buildServiceDefinition())));
+        components.register("health over gRPC", startGrpcHealthUpdates(rpc));
 
         HttpServer http = serveClients(services, webConfig);
-        webUrl = webUrl(http, replication.bootstrap().self());
+        webUrl = buildWebUrl(http, replication.bootstrap().self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
-        warmUp.whileStarting();
-        parts.opened("leadership", node::transferLeadershipAtStop);
-        return new Ports(http, admin, warmUp, ruleMetrics, schedule);
+        warmUp.onNodeStarting();
+        components.register("leadership", node::transferLeadershipOnShutdown);
+        return new Servers(http, admin, warmUp, ruleMetrics, schedule);
     }
 
     /**
      * Starts Raft, and waits until this node can serve reads. May block until an operator starts or adds other nodes.
      */
-    private void joinCluster(Storage storage, Replication replication, Ports ports)
+    private void joinCluster(Storage storage, Replication replication, Servers servers)
             throws IOException, InterruptedException {
         Optional<PushgatewayTakeover> takeover = storage.takeover();
         RaftNode node = replication.node();
         ClusterBootstrap bootstrap = replication.bootstrap();
-        bootstrap.searchCluster(config.restoreFrom().isPresent(), this::showWaitingForOperator);
-        bootstrap.awaitForeignMembership(node.foreignMembership(), config.shownFlags(), this::showWaiting);
-        bootstrap.begin(
+        bootstrap.discoverCluster(config.restoreFrom().isPresent(), this::reportWaitingForOperator);
+        bootstrap.awaitForeignMembership(node.foreignMembership(), config.displayFlags(), this::reportWaiting);
+        bootstrap.bootstrapOrJoin(
                 node,
                 clusterId -> {
-                    BindCheck.require(
+                    BindCheck.requireBindable(
                             "--cluster.listen-address", config.cluster().listenAddress());
                     node.start(clusterId);
                 },
-                this::showWaitingForOperator);
+                this::reportWaitingForOperator);
         InitialCatchUp.await(node, reason -> {
-            supervisor.readiness().unready(reason);
+            supervisor.readiness().markNotReady(reason);
             SystemdNotifier.reportStatus(reason);
         });
-        replication.handshake().confirmed();
+        replication.handshake().recordQuorumConfirmation();
         if (takeover.isPresent()) {
-            takeover.get().run(node, node.commandLog(), this::showWaiting);
+            takeover.get().run(node, node.commandLog(), this::reportWaiting);
             supervisor.readiness().setTakingOver(false);
-            takeover.get().awaitOthers(ports.admin()::survey, this::showWaitingForOperator);
+            takeover.get().awaitOtherMembers(servers.admin()::collectReports, this::reportWaitingForOperator);
             replication.gate().open();
         }
     }
 
     /** Starts the background work that needs the replicated state. */
-    private void startTasks(Storage storage, Replication replication, Ports ports) {
+    private void startBackgroundTasks(Storage storage, Replication replication, Servers servers) {
         RaftNode node = replication.node();
-        MissingUsersCheck.warn(storage.identity().node(), node.latest(), storage.webConfig());
-        parts.opened("expiry", LeaderTasks.startExpiry(node, replication.commands(), ports.ruleMetrics()));
-        parts.opened(
+        MissingUsersCheck.warnAboutLockouts(storage.identity().node(), node.latestView(), storage.webConfig());
+        components.register("expiry", LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics()));
+        components.register(
                 "backlog",
-                LeaderTasks.startBacklogWatch(node, replication.commands(), condition.admission()::tableQuota));
-        parts.opened("first scrape", ScrapeCacheWarmer.start(node.latest(), condition.readMemory()));
-        ports.schedule()
-                .ifPresent(each -> parts.opened(
-                        "scheduled backups", each.start(storage.own().get())));
+                LeaderTasks.startBacklogResumer(node, replication.commands(), healthState.pushAdmission()::tableQuota));
+        components.register("first scrape", ScrapeCacheWarmer.start(node.latestView(), healthState.readMemoryBudget()));
+        servers.schedule()
+                .ifPresent(each -> components.register(
+                        "scheduled backups", each.start(storage.nodeIdentity().get())));
         if (!config.scrape().maxStaleness().isZero()) {
-            parts.opened("freshness", keepConfirming(node, config.scrape().maxStaleness()));
+            components.register("freshness", startFreshnessChecks(node, config.scrape().maxStaleness()));
         }
     }
 
-    private void reportReady(Storage storage, Replication replication, Ports ports) throws InterruptedException {
-        drain = new GracefulDrain(replication.node(), config.shutdownDelay(), () -> setDrained(true))::take;
-        ports.warmUp().beforeReady();
-        supervisor.readiness().ready();
-        int members = Math.max(1, replication.node().configuration().all().size());
+    private void reportReady(Storage storage, Replication replication, Servers servers) throws InterruptedException {
+        drain = new GracefulDrain(replication.node(), config.shutdownDelay(), () -> setDrained(true))::run;
+        servers.warmUp().prepareForReadiness();
+        supervisor.readiness().markReady();
+        int memberCount = Math.max(1, replication.node().configuration().allMembers().size());
         StartupBanner banner = new StartupBanner(
                 config,
-                members,
-                ports.http().scheme(),
-                ports.http().addresses().get(0),
+                memberCount,
+                servers.http().scheme(),
+                servers.http().addresses().get(0),
                 !storage.webConfig().state().config().passwords().isEmpty(),
                 build.version());
-        SystemdNotifier.reportStarted(banner.node());
+        SystemdNotifier.reportStarted(banner.describeNode());
         banner.print(); // last, because standard output may block
     }
 
@@ -379,10 +379,10 @@ final class NodeAssembly implements Closeable {
      */
     @Override
     public void close() {
-        supervisor.readiness().stopping("this node is stopping");
+        supervisor.readiness().markStopping("this node is stopping");
         markStopping();
         drain.run();
-        parts.close();
+        components.close();
         logger.info("stopped");
     }
 
@@ -390,16 +390,16 @@ final class NodeAssembly implements Closeable {
         ServerLimits limits = ServerLimits.of(
                 heap, config.push().bodyBytesMax(), webConfig.state().tls().isPresent());
         NodeApi api = new NodeApi(services, config.web(), webConfig, limits);
-        HeapUsage use = condition.heapUse();
-        services.metrics().showHeap(use, limits.pushes()::waiting);
-        HttpServer http = parts.opened("HTTP", api.serve());
-        use.add(HeapBudgets.Part.CONNECTIONS, http::connectionBytes);
-        use.add(HeapBudgets.Part.HEADERS, limits.headers()::usedBytes);
-        use.add(HeapBudgets.Part.PUSHES, limits.pushes()::usedBytes);
-        use.add(HeapBudgets.Part.BODIES, limits.bodies().memory()::usedBytes);
-        use.add(HeapBudgets.Part.PARSING, parsing::usedBytes);
+        HeapUsage heapUsage = healthState.heapUsage();
+        services.metrics().registerHeapMetrics(heapUsage, limits.pushes()::waitingCount);
+        HttpServer http = components.register("HTTP", api.serve());
+        heapUsage.register(HeapBudgets.Component.CONNECTIONS, http::connectionBytes);
+        heapUsage.register(HeapBudgets.Component.HEADERS, limits.headers()::usedBytes);
+        heapUsage.register(HeapBudgets.Component.PUSHES, limits.pushes()::usedBytes);
+        heapUsage.register(HeapBudgets.Component.BODIES, limits.bodies().memory()::usedBytes);
+        heapUsage.register(HeapBudgets.Component.PARSING, parseBudget::usedBytes);
         if (config.otlp().grpcAddress().isPresent()) {
-            parts.opened(
+            components.register(
                     "OTLP over gRPC",
                     serveOtlp(api, http, config.otlp().grpcAddress().get()));
         }
@@ -407,7 +407,7 @@ final class NodeAssembly implements Closeable {
     }
 
     private void markStopping() {
-        DataDirectory directory = data;
+        DataDirectory directory = dataDirectory;
         try {
             if (directory != null) {
                 directory.markStopping();
@@ -421,19 +421,19 @@ final class NodeAssembly implements Closeable {
      * Shuts down like {@link #close}, but without waiting for load balancers. Used when there is no time to drain, such
      * as when the disk is filling up.
      */
-    void closeAtOnce() {
+    void closeWithoutDrain() {
         drain = () -> {};
         close();
     }
 
-    private RaftNode raftNode(ClusterBootstrap bootstrap, PeerClient client, Optional<MutualTls> tls) {
+    private RaftNode createRaftNode(ClusterBootstrap bootstrap, PeerClient client, Optional<MutualTls> tls) {
         NodeConfig.Cluster cluster = config.cluster();
         String listenHost = cluster.listenAddress().host();
         RaftSettings settings = new RaftSettings(
                 bootstrap.self(),
-                bootstrap.founders(),
+                bootstrap.initialMembers(),
                 bootstrap.joinState(),
-                bootstrap.beganEmpty(),
+                bootstrap.wasBootstrappedEmpty(),
                 listenHost.isEmpty() ? "0.0.0.0" : listenHost,
                 cluster.listenAddress().port(),
                 tls,
@@ -448,13 +448,13 @@ final class NodeAssembly implements Closeable {
                 settings,
                 client,
                 Clock.systemUTC(),
-                bootstrap.markingRemoval(supervisor),
-                condition.admission(),
-                unloaded -> condition.readMemory().giveWay(unloaded, List.of()),
-                this::unreadyBecause);
+                bootstrap.withRemovalRecording(supervisor),
+                healthState.pushAdmission(),
+                unloaded -> healthState.readMemoryBudget().releaseMemory(unloaded, List.of()),
+                this::notReadyReason);
     }
 
-    private NodeAdmin nodeAdmin(NodeIdentity own, Replication replication) {
+    private NodeAdmin createNodeAdmin(NodeIdentity nodeIdentity, Replication replication) {
         NodeReporter reporter = new NodeReporter(
                 replication.bootstrap()::self,
                 build.version(),
@@ -466,7 +466,7 @@ final class NodeAssembly implements Closeable {
                 Clock.systemUTC(),
                 startedAt);
         return new NodeAdmin(
-                own::clusterId,
+                nodeIdentity::clusterId,
                 reporter,
                 replication.node(),
                 replication.client(),
@@ -474,25 +474,25 @@ final class NodeAssembly implements Closeable {
                 replication.alarms());
     }
 
-    private Optional<ScheduledBackups> backupSchedule(RaftNode node, NodeBackups backups, LastBackup lastBackup) {
+    private Optional<ScheduledBackups> createScheduledBackups(RaftNode node, NodeBackups backups, LastBackup lastBackup) {
         return config.backups()
-                .map(any -> new ScheduledBackups(
+                .map(unused -> new ScheduledBackups(
                         config,
                         backups,
-                        () -> !node.latest().byKey().isEmpty(),
+                        () -> !node.latestView().byKey().isEmpty(),
                         lastBackup,
                         Instant::now,
                         System::nanoTime));
     }
 
-    private AdminEndpoint adminEndpoint(
+    private AdminEndpoint createAdminEndpoint(
             NodeAdmin admin,
             RpcChannels channels,
             NodeServices services,
             RaftNode node,
             CommandAppender appender,
             BackupSource backups,
-            HostDiagnosticsCollector host) {
+            HostDiagnosticsCollector diagnostics) {
         return new AdminEndpoint(
                 admin,
                 node,
@@ -501,48 +501,48 @@ final class NodeAssembly implements Closeable {
                 appender,
                 services.pushes(),
                 services.deletions(),
-                refusals.tally(),
+                refusals.countsByJob(),
                 backups,
-                host,
-                config.shownFlags().ofNewNodes());
+                diagnostics,
+                config.displayFlags().flagsForNewMember());
     }
 
     /** Periodically publishes readiness to the gRPC health service, for clients that do not use {@code /-/ready}. */
-    private SingleThreadExecutor reportHealth(RpcServer rpc) {
+    private SingleThreadExecutor startGrpcHealthUpdates(RpcServer rpc) {
         SingleThreadExecutor thread = new SingleThreadExecutor("grpc-health");
-        thread.every(
-                READINESS_PAUSE_MILLIS,
-                () -> rpc.tellHealth(
+        thread.schedulePeriodically(
+                READINESS_PERIOD_MILLIS,
+                () -> rpc.setHealthStatus(
                         RpcServer.READINESS,
-                        supervisor.readiness().unreadyBecause().isEmpty()));
+                        supervisor.readiness().notReadyReason().isEmpty()));
         return thread;
     }
 
-    private NodeMetrics metrics(
+    private NodeMetrics createMetrics(
             DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
         NodeMetrics metrics =
-                new NodeMetrics(build, config.cluster().isAlone() ? Optional.empty() : Optional.of(identity.node()));
-        metrics.showReplication(node::status, node::statistics);
-        metrics.showAlarms(condition.board()::all, () -> Optional.of(alarms.disk()));
-        metrics.showContacts(node.id(), node::status, alarms.reports());
-        metrics.showStore(node::latest);
-        metrics.showLimits(node::latest, pushSettings.rules().store());
-        metrics.showSenders(
-                node::latest,
+                new NodeMetrics(build, config.cluster().isStandalone() ? Optional.empty() : Optional.of(identity.node()));
+        metrics.registerReplicationMetrics(node::status, node::statistics);
+        metrics.registerAlarmMetrics(healthState.alarmRegistry()::activeAlarms, () -> Optional.of(alarms.diskSpace()));
+        metrics.registerLeaderlessMetrics(node.id(), node::status, alarms.memberReports());
+        metrics.registerStoreMetrics(node::latestView);
+        metrics.registerLimitMetrics(node::latestView, pushSettings.rules().storeLimits());
+        metrics.registerSenderMetrics(
+                node::latestView,
                 () -> Math.min(config.otlp().senderBytes(), node.tableQuota().senderBytes()));
-        metrics.showLastBackup(lastBackup);
-        metrics.showDroppedLogLines(Logging::droppedLines);
-        metrics.showJobs(() -> JobProblems.of(node.latest(), Instant.now()));
+        metrics.registerLastBackupTime(lastBackup);
+        metrics.registerDroppedLogLines(Logging::droppedLines);
+        metrics.registerJobMetrics(() -> JobProblems.of(node.latestView(), Instant.now()));
         return metrics;
     }
 
-    private static Map<String, Instant> certificateEnds(Optional<NodeTls> tls, WebConfigFile webConfig) {
-        Map<String, Instant> ends = new TreeMap<>(tls.map(NodeTls::ends).orElse(Map.of()));
-        webConfig.state().tls().ifPresent(web -> ends.put("clients", web.path().expiry()));
-        return ends;
+    private static Map<String, Instant> certificateExpiries(Optional<NodeTls> tls, WebConfigFile webConfig) {
+        Map<String, Instant> expiries = new TreeMap<>(tls.map(NodeTls::certificateExpiries).orElse(Map.of()));
+        webConfig.state().tls().ifPresent(web -> expiries.put("clients", web.certificateChain().expiry()));
+        return expiries;
     }
 
-    private NodeServices services(
+    private NodeServices createServices(
             DataDirectory.Identity identity,
             RaftNode node,
             StateReader reader,
@@ -555,46 +555,46 @@ final class NodeAssembly implements Closeable {
                         pushSettings,
                         reader,
                         appender,
-                        parsing,
+                        parseBudget,
                         Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
-                        appender, pushSettings.rules(), config.web().adminApi(), condition.admission()::trashBytesMax),
+                        appender, pushSettings.rules(), config.web().adminApiEnabled(), healthState.pushAdmission()::trashBytesMax),
                 reader,
-                node::confirmsLeadership,
+                node::confirmLeadership,
                 supervisor.readiness(),
                 metrics,
                 new NodeInfo(
                         build,
-                        config.shownFlags().inEffect(config.web(), config.cluster()),
-                        config.shownFlags().ofTheOriginal(),
+                        config.displayFlags().effectiveValues(config.web(), config.cluster()),
+                        config.displayFlags().pushgatewayFlags(),
                         startedAt),
-                sight(node, admin),
+                createClusterInfo(node, admin),
                 config.scrape().maxStaleness(),
-                condition.readMemory(),
-                termination::ask);
+                healthState.readMemoryBudget(),
+                shutdownHook::requestShutdown);
     }
 
-    private ClusterInfo sight(RaftNode node, NodeAdmin admin) {
-        List<Member> initial = config.cluster().initialMembers().all();
-        boolean hasNoClusterFlags = config.cluster().isAlone()
+    private ClusterInfo createClusterInfo(RaftNode node, NodeAdmin admin) {
+        List<Member> initial = config.cluster().initialMembers().members();
+        boolean hasNoClusterFlags = config.cluster().isStandalone()
                 && Member.isLoopback(config.cluster().self().host());
         return new ClusterInfo(
                 admin::clusterId,
-                () -> hasNoClusterFlags && node.configuration().all().size() <= 1,
-                config.cluster().join().isEmpty()
+                () -> hasNoClusterFlags && node.configuration().allMembers().size() <= 1,
+                config.cluster().joinAddresses().isEmpty()
                         ? new ClusterConfiguration(-1, initial, List.of())
                         : new ClusterConfiguration(-1, List.of(), initial),
                 node::status,
                 node::statistics,
-                admin::report,
-                condition.admission()::refusesPushes,
-                admin::survey);
+                admin::localReport,
+                healthState.pushAdmission()::isRejectingPushes,
+                admin::collectReports);
     }
 
     /** Returns the URL at which the other members' web UIs link to this node. */
-    private String webUrl(HttpServer http, Member self) {
+    private String buildWebUrl(HttpServer http, Member self) {
         ListenAddress bound = http.addresses().get(0);
-        ListenAddress address = bound.isAnywhere() ? new ListenAddress(self.host(), bound.port()) : bound;
+        ListenAddress address = bound.isWildcard() ? new ListenAddress(self.host(), bound.port()) : bound;
         return config.web()
                 .externalUrl()
                 .orElse(http.scheme() + "://" + address + config.web().routePrefix());
@@ -605,27 +605,27 @@ final class NodeAssembly implements Closeable {
      * to other nodes.
      */
     private boolean setDrained(boolean drained) {
-        boolean before = supervisor.readiness().setDrained(drained);
-        condition.askMembers();
-        return before;
+        boolean wasDrained = supervisor.readiness().setDrained(drained);
+        healthState.pollMembers();
+        return wasDrained;
     }
 
-    private String unreadyBecause() {
-        return supervisor.readiness().unreadyBecause().orElse("this node is starting");
+    private String notReadyReason() {
+        return supervisor.readiness().notReadyReason().orElse("this node is starting");
     }
 
-    private void showWaiting(String waiting) {
-        logger.info(waiting);
-        supervisor.readiness().unready(waiting);
+    private void reportWaiting(String reason) {
+        logger.info(reason);
+        supervisor.readiness().markNotReady(reason);
     }
 
     /**
      * Reports that startup is waiting for the operator to start or add a node. Also notifies systemd, because
      * {@code systemctl start} must return first.
      */
-    private void showWaitingForOperator(String waiting) {
-        showWaiting(waiting);
-        SystemdNotifier.reportStarted(waiting);
+    private void reportWaitingForOperator(String reason) {
+        reportWaiting(reason);
+        SystemdNotifier.reportStarted(reason);
     }
 
     /**
@@ -643,7 +643,7 @@ final class NodeAssembly implements Closeable {
         try {
             return RpcServer.start(address.toSocketAddress(), tls, messageBytesMax(), services);
         } catch (IOException | RuntimeException e) {
-            throw BindCheck.refusal("--admin.listen-address", address, e);
+            throw BindCheck.toBindError("--admin.listen-address", address, e);
         }
     }
 
@@ -651,24 +651,24 @@ final class NodeAssembly implements Closeable {
         try {
             return api.serveOtlp(address, http);
         } catch (IOException | RuntimeException e) {
-            throw BindCheck.refusal("--otlp.grpc-listen-address", address, e);
+            throw BindCheck.toBindError("--otlp.grpc-listen-address", address, e);
         }
     }
 
     /** Starts periodic linearizable reads, so that the staleness of the local state view is known if quorum is lost. */
-    private static SingleThreadExecutor keepConfirming(RaftNode node, Duration maxStaleness) {
+    private static SingleThreadExecutor startFreshnessChecks(RaftNode node, Duration maxStaleness) {
         SingleThreadExecutor thread = new SingleThreadExecutor("freshness");
-        thread.every(
-                Math.max(FRESHNESS_PAUSE_MILLIS_MIN, maxStaleness.toMillis() / 10),
-                () -> Futures.whenDone(node.linearizable(), (groups, failure) -> {}));
+        thread.schedulePeriodically(
+                Math.max(FRESHNESS_PERIOD_MILLIS_MIN, maxStaleness.toMillis() / 10),
+                () -> Futures.whenDone(node.readLinearizable(), (view, failure) -> {}));
         return thread;
     }
 
     private static void logAddresses(NodeConfig.Cluster cluster) {
         logger.atInfo()
                 .addKeyValue("member", cluster.self())
-                .addKeyValue("raft_listen", cluster.listenAddress().resolved())
-                .addKeyValue("admin_listen", cluster.adminListenAddress().resolved())
+                .addKeyValue("raft_listen", cluster.listenAddress().resolve())
+                .addKeyValue("admin_listen", cluster.adminListenAddress().resolve())
                 .log("addresses of this node");
         if (cluster.tls().isPresent()) {
             return;

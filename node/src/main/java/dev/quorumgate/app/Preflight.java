@@ -69,27 +69,27 @@ final class Preflight {
 
     static Result check(NodeConfig config, Scope scope) {
         Preflight preflight = new Preflight(config);
-        preflight.checkFiles();
-        preflight.checkOverlaps();
-        preflight.run(() -> HeapFlagsCheck.requireRoom(config.push()));
+        preflight.checkConfigFiles();
+        preflight.checkAddressOverlaps();
+        preflight.runCheck(() -> HeapFlagsCheck.requireEntryBufferFits(config.push()));
         if (scope != Scope.CONFIG) {
             // Check the directory first, because a stopping process holds its addresses until it releases the
             // directory.
-            preflight.run(() -> preflight.checkDataDirectory(scope == Scope.ALL));
+            preflight.runCheck(() -> preflight.checkDataDirectory(scope == Scope.ALL));
             preflight.checkAddresses();
         } else if (IS_SERVICE) {
             preflight.checkPermissions();
-            preflight.checkOtherProcesses();
+            preflight.checkPortsHeldByOthers();
         }
         if (scope == Scope.ALL) {
-            preflight.run(() -> PushgatewayTakeover.due(config));
+            preflight.runCheck(() -> PushgatewayTakeover.findPending(config));
         }
         preflight.addWarnings(scope);
         return new Result(preflight.problems.stream().distinct().toList(), preflight.warnings);
     }
 
     private void addWarnings(Scope scope) {
-        warnings.addAll(HeapFlagsCheck.withOtherWarnings(config));
+        warnings.addAll(HeapFlagsCheck.allConfigWarnings(config));
         config.backups()
                 .map(NodeConfig.Backups::directory)
                 .filter(directory -> !Files.isDirectory(directory) || !Files.isWritable(directory))
@@ -113,11 +113,11 @@ final class Preflight {
             warnings.add("--storage.path: with PrivateTmp=yes, systemd deletes '" + storage
                     + "' whenever the service stops");
         }
-        String usual = System.getenv("STATE_DIRECTORY");
-        if (usual != null && DataLayout.belongsToANode(Path.of(usual)) && !DataLayout.belongsToANode(storage)) {
+        String stateDirectory = System.getenv("STATE_DIRECTORY");
+        if (stateDirectory != null && DataLayout.hasNodeData(Path.of(stateDirectory)) && !DataLayout.hasNodeData(storage)) {
             warnings.add(
                     "--storage.path: the node would start empty; to keep its data, stop the service and move the contents of '"
-                            + usual + "' to '" + storage + "'");
+                            + stateDirectory + "' to '" + storage + "'");
         }
         return warnings;
     }
@@ -127,42 +127,42 @@ final class Preflight {
      * user at each startup.
      */
     private static boolean isProvidedBySystemd(Path directory) {
-        String provided = System.getenv("STATE_DIRECTORY");
-        return provided != null && directory.startsWith(provided);
+        String stateDirectory = System.getenv("STATE_DIRECTORY");
+        return stateDirectory != null && directory.startsWith(stateDirectory);
     }
 
-    private void checkFiles() {
-        run(() -> {
+    private void checkConfigFiles() {
+        runCheck(() -> {
             try (WebConfigFile web = WebConfigFile.open(config.web().configFile())) {
                 web.expiryWarning().ifPresent(warnings::add);
             }
         });
-        run(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
+        runCheck(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
     }
 
     private void checkPermissions() {
         if (!isProvidedBySystemd(config.storage())) {
-            run(() -> {
+            runCheck(() -> {
                 DataDirectory.requireWritable(config.storage());
-                DataDirectory.requireWritable(DataLayout.raft(config.storage()));
+                DataDirectory.requireWritable(DataLayout.raftDirectory(config.storage()));
             });
         }
-        listeners().forEach(each -> run(() -> BindCheck.requirePermitted(each.flag(), each.address())));
+        listeners().forEach(each -> runCheck(() -> BindCheck.requirePermitted(each.flag(), each.address())));
     }
 
     /**
      * Checks for flags with conflicting listen addresses. The other checks cannot detect them, because they bind one
      * address at a time.
      */
-    private void checkOverlaps() {
-        List<Listener> all = listeners();
-        for (int i = 0; i < all.size(); i++) {
-            Listener one = all.get(i);
-            all.stream()
+    private void checkAddressOverlaps() {
+        List<Listener> listeners = listeners();
+        for (int i = 0; i < listeners.size(); i++) {
+            Listener listener = listeners.get(i);
+            listeners.stream()
                     .skip(i + 1L)
-                    .filter(other -> one.address().overlaps(other.address()))
+                    .filter(other -> listener.address().overlaps(other.address()))
                     .findFirst()
-                    .ifPresent(other -> problems.add(one.flag() + ": '" + one.address() + "' conflicts with "
+                    .ifPresent(other -> problems.add(listener.flag() + ": '" + listener.address() + "' conflicts with "
                             + other.flag() + "=" + other.address() + "; choose another port"));
         }
     }
@@ -172,22 +172,22 @@ final class Preflight {
      * stopped service, because a restart cannot cause an outage, and the Pushgateway being replaced may still hold the
      * port.
      */
-    private void checkOtherProcesses() {
+    private void checkPortsHeldByOthers() {
         if (SERVICE_PID != 0) {
             ListeningSockets.read(Path.of("/proc/" + SERVICE_PID))
                     .ifPresent(sockets -> listeners().stream()
-                            .filter(each -> sockets.mayBlock(each.address()))
-                            .forEach(this::requireFree));
+                            .filter(each -> sockets.mayConflictWith(each.address()))
+                            .forEach(this::checkAddressFree));
         }
     }
 
     private void checkAddresses() {
-        run(() -> HttpServer.requireFree(config.web()));
-        grpcListeners().forEach(this::requireFree);
+        runCheck(() -> HttpServer.requireFreeAddresses(config.web()));
+        grpcListeners().forEach(this::checkAddressFree);
     }
 
-    private void requireFree(Listener listener) {
-        run(() -> BindCheck.require(listener.flag(), listener.address()));
+    private void checkAddressFree(Listener listener) {
+        runCheck(() -> BindCheck.requireBindable(listener.flag(), listener.address()));
     }
 
     private List<Listener> listeners() {
@@ -211,16 +211,16 @@ final class Preflight {
 
     private void checkDataDirectory(boolean withContent) throws IOException, InterruptedException {
         Path disk = DataDirectory.requireWritable(config.storage());
-        run(() -> DiskSpaceMonitor.requireRoom(disk, config.storageReserveBytes()));
-        Optional<DataDirectory> used = DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.PREDECESSOR_MAX);
-        if (used.isEmpty()
+        runCheck(() -> DiskSpaceMonitor.requireFreeSpace(disk, config.storageReserveBytes()));
+        Optional<DataDirectory> existing = DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.DIRECTORY_LOCK_TIMEOUT);
+        if (existing.isEmpty()
                 && config.restoreFrom().isPresent()
-                && config.cluster().join().isEmpty()
+                && config.cluster().joinAddresses().isEmpty()
                 && !config.cluster().autoJoins()) {
-            BootstrapRestore.requireBackup(config.restoreFrom().get());
+            BootstrapRestore.requireBackupFile(config.restoreFrom().get());
         }
-        if (used.isPresent()) {
-            try (DataDirectory directory = used.get()) {
+        if (existing.isPresent()) {
+            try (DataDirectory directory = existing.get()) {
                 if (withContent) {
                     DataIntegrityCheck.requireReadable(
                             directory, DataDirectoryCheck.dryRun(directory, config.cluster()));
@@ -229,7 +229,7 @@ final class Preflight {
         }
     }
 
-    private void run(Check check) {
+    private void runCheck(Check check) {
         try {
             check.run();
         } catch (IOException e) {

@@ -29,47 +29,47 @@ import org.slf4j.LoggerFactory;
 final class ServeCommand {
     private static final Logger logger = LoggerFactory.getLogger(ServeCommand.class);
 
-    private static final Set<String> HELP = Set.of("-h", "--help", "--help-long", "--help-man");
-    private static final Map<String, Preflight.Scope> CHECKS = Map.of(
+    private static final Set<String> HELP_FLAGS = Set.of("-h", "--help", "--help-long", "--help-man");
+    private static final Map<String, Preflight.Scope> CHECK_FLAGS = Map.of(
             "--check", Preflight.Scope.ALL,
             "--check=addresses", Preflight.Scope.ADDRESSES,
             "--check=config", Preflight.Scope.CONFIG);
 
     private ServeCommand() {}
 
-    static String flagsText() {
-        return "Flags, with their defaults and environment variables:\n\n" + FlagHelp.text();
+    static String formatFlagHelp() {
+        return "Flags, with their defaults and environment variables:\n\n" + FlagHelp.render();
     }
 
     static void run(List<String> arguments) {
-        if (arguments.stream().anyMatch(HELP::contains)) {
+        if (arguments.stream().anyMatch(HELP_FLAGS::contains)) {
             System.out.print("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
                     + "--check reports everything that would prevent a start, without starting a node. --check=config checks the flags,\n"
                     + "their files, permissions and port conflicts, and works while the node runs. --check=addresses requires all ports to be free.\n"
                     + "Without other flags, an installed package checks the settings of the systemd service.\n\n"
-                    + flagsText());
+                    + formatFlagHelp());
             return;
         }
         if (arguments.contains("--version")) {
-            System.out.print(BuildInfo.load().text());
+            System.out.print(BuildInfo.load().formatVersionOutput());
             return;
         }
         NodeConfig config;
         try {
             config = NodeConfigReader.read(
-                    arguments.stream().filter(each -> !CHECKS.containsKey(each)).toList(), System.getenv());
+                    arguments.stream().filter(each -> !CHECK_FLAGS.containsKey(each)).toList(), System.getenv());
         } catch (InvalidConfigException e) {
-            System.err.print(complaint(e));
+            System.err.print(formatError(e));
             System.exit(NodeExitCode.USAGE.number());
             return;
         }
-        Optional<Preflight.Scope> check =
-                arguments.stream().map(CHECKS::get).filter(Objects::nonNull).findFirst();
-        if (check.isPresent()) {
+        Optional<Preflight.Scope> checkScope =
+                arguments.stream().map(CHECK_FLAGS::get).filter(Objects::nonNull).findFirst();
+        if (checkScope.isPresent()) {
             Logging.configure(config.log());
-            Preflight.Result result = Preflight.check(config, check.get());
+            Preflight.Result result = Preflight.check(config, checkScope.get());
             List<String> problems = result.problems();
-            Logging.end();
+            Logging.shutdown();
             result.warnings().forEach(warning -> System.err.println("quorumgate serve: warning: " + warning));
             problems.forEach(problem -> System.err.println("quorumgate serve: " + problem));
             if (problems.isEmpty()) {
@@ -82,46 +82,46 @@ final class ServeCommand {
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Logging.configure(config.log());
         try {
-            start(config, arguments, new ShutdownHook());
+            startNode(config, arguments, new ShutdownHook());
         } catch (MemberRemovedException e) {
-            Logging.endWith(complaint(e));
+            Logging.shutdownWithMessage(formatError(e));
             Runtime.getRuntime().halt(NodeExitCode.REMOVED.number());
         } catch (IOException | InvalidConfigException e) {
-            Logging.endWith(complaint(e));
+            Logging.shutdownWithMessage(formatError(e));
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             // Halt, because the threads of components that have already started would keep the process alive.
             logger.error("the start failed unexpectedly", e);
-            Logging.endWith("quorumgate serve: the start failed: " + e + "; the log has the details\n");
+            Logging.shutdownWithMessage("quorumgate serve: the start failed: " + e + "; the log has the details\n");
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
     }
 
-    private static void start(NodeConfig config, List<String> arguments, ShutdownHook termination)
+    private static void startNode(NodeConfig config, List<String> arguments, ShutdownHook shutdownHook)
             throws IOException, InterruptedException, InvalidConfigException {
-        NodeAssembly node = new NodeAssembly(config, new Supervisor(), termination);
-        termination.stops(node::close, node::closeAtOnce);
+        NodeAssembly node = new NodeAssembly(config, new Supervisor(), shutdownHook);
+        shutdownHook.install(node::close, node::closeWithoutDrain);
         try {
             node.start();
         } catch (RestartBootstrapException e) {
             logger.info(e.getMessage());
-            node.closeAtOnce();
-            List<String> next = new ArrayList<>(arguments);
-            if (e.join().isPresent()) {
-                next.add("--cluster.join=" + e.join().get());
+            node.closeWithoutDrain();
+            List<String> restartArguments = new ArrayList<>(arguments);
+            if (e.joinAddresses().isPresent()) {
+                restartArguments.add("--cluster.join=" + e.joinAddresses().get());
             } else {
                 try (DataDirectory directory = DataDirectory.open(config.storage())) {
                     BootstrapRestore.run(config, directory);
                 }
             }
-            start(NodeConfigReader.read(next, System.getenv()), next, termination);
+            startNode(NodeConfigReader.read(restartArguments, System.getenv()), restartArguments, shutdownHook);
         }
     }
 
-    private static String complaint(Exception why) {
-        return String.valueOf(why.getMessage())
+    private static String formatError(Exception failure) {
+        return String.valueOf(failure.getMessage())
                 .lines()
                 .map(line -> "quorumgate serve: " + line + "\n")
                 .collect(Collectors.joining());

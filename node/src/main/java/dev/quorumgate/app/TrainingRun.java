@@ -51,7 +51,7 @@ public final class TrainingRun {
     private static final String USERS =
             "basic_auth_users: {training: $2y$04$W4wfGoQnp2GyZtKwgS9owuejLsW0/Nztv730das4iVHjD9DEqbwqu}\n";
 
-    private static final String LOGIN = "Authorization: Basic dHJhaW5pbmc6dHJhaW5pbmc=\r\n";
+    private static final String AUTH_HEADER = "Authorization: Basic dHJhaW5pbmc6dHJhaW5pbmc=\r\n";
 
     private static final List<String> WEB_CONFIGS = List.of(
             "basic_auth_users: {}\n",
@@ -76,11 +76,11 @@ public final class TrainingRun {
                 | ExecutionException
                 | InterruptedException
                 | RuntimeException e) {
-            Logging.end();
+            Logging.shutdown();
             System.err.println("the training run failed: " + e);
             Runtime.getRuntime().halt(NodeExitCode.CANNOT_START.number());
         }
-        Logging.end();
+        Logging.shutdown();
         Runtime.getRuntime().halt(NodeExitCode.STOPPED.number());
     }
 
@@ -89,27 +89,27 @@ public final class TrainingRun {
                     InterruptedException {
         SocketFactory https =
                 createCertificates(Files.createDirectories(directory).resolve("tls"));
-        List<Integer> ports = freePorts(3 * NODES);
+        List<Integer> ports = findFreePorts(3 * NODES);
         List<NodeAssembly> nodes = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             Files.writeString(directory.resolve("web-" + node + ".yml"), WEB_CONFIGS.get(node));
-            NodeConfig config = NodeConfigReader.read(flags(node, ports, directory), Map.of());
+            NodeConfig config = NodeConfigReader.read(buildNodeFlags(node, ports, directory), Map.of());
             Logging.configure(config.log());
             nodes.add(new NodeAssembly(config, new Supervisor(), new ShutdownHook()));
         }
-        inParallel(NODES, node -> nodes.get(node).start());
-        inParallel(rounds == 0 ? NODES : CLIENTS, number -> {
-            int node = number % NODES;
+        runInParallel(NODES, node -> nodes.get(node).start());
+        runInParallel(rounds == 0 ? NODES : CLIENTS, index -> {
+            int node = index % NODES;
             TrainingClient client = new TrainingClient(
                     node == 2 ? https : SocketFactory.getDefault(),
                     ports.get(node),
-                    node == 0 ? "" : LOGIN,
-                    number * 1_000_000);
+                    node == 0 ? "" : AUTH_HEADER,
+                    index * 1_000_000);
             for (int round = 0; round < Math.max(1, rounds); round++) {
-                client.round();
+                client.sendRequestMix();
             }
         });
-        inParallel(NODES, node -> nodes.get(node).closeAtOnce());
+        runInParallel(NODES, node -> nodes.get(node).closeWithoutDrain());
     }
 
     /** Creates a CA and a node certificate, and returns a client socket factory that trusts the CA. */
@@ -120,7 +120,7 @@ public final class TrainingRun {
                 || Cli.run(List.of("tls", "node", "localhost", "--dir=" + directory), printer, printer) != 0) {
             throw new IOException(output.toString());
         }
-        return CaCertificates.clientContext(PemFiles.certificates(directory.resolve(PemFiles.CA_CERTS)))
+        return CaCertificates.newClientContext(PemFiles.readCertificates(directory.resolve(PemFiles.CA_CERTS)))
                 .getSocketFactory();
     }
 
@@ -129,10 +129,10 @@ public final class TrainingRun {
      *
      * @param ports the HTTP ports of all nodes, followed by the Raft ports and the admin ports
      */
-    private static List<String> flags(int node, List<Integer> ports, Path directory) {
+    private static List<String> buildNodeFlags(int node, List<Integer> ports, Path directory) {
         String members = IntStream.range(0, NODES)
-                .mapToObj(each ->
-                        "n" + each + "=" + HOST + ":" + ports.get(NODES + each) + ":" + ports.get(2 * NODES + each))
+                .mapToObj(index ->
+                        "n" + index + "=" + HOST + ":" + ports.get(NODES + index) + ":" + ports.get(2 * NODES + index))
                 .collect(Collectors.joining(","));
         return List.of(
                 "--cluster.node-id=n" + node,
@@ -151,18 +151,18 @@ public final class TrainingRun {
      * Finds free ports below the ephemeral range, because an outgoing connection could take an ephemeral port before
      * the node binds it.
      */
-    private static List<Integer> freePorts(int count) {
+    private static List<Integer> findFreePorts(int count) {
         int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
         return IntStream.range(first, 32_768)
-                .filter(TrainingRun::isFree)
+                .filter(TrainingRun::isPortFree)
                 .limit(count)
                 .boxed()
                 .toList();
     }
 
-    private static boolean isFree(int port) {
+    private static boolean isPortFree(int port) {
         try {
-            new ListenAddress("127.0.0.1", port).tryToListen();
+            new ListenAddress("127.0.0.1", port).checkBindable();
             return true;
         } catch (IOException inUse) {
             return false;
@@ -170,27 +170,27 @@ public final class TrainingRun {
     }
 
     private interface Task {
-        void run(int number) throws IOException, InterruptedException;
+        void run(int index) throws IOException, InterruptedException;
     }
 
     /**
      * Runs {@code count} tasks in parallel. Throws at the first failure, because the other nodes would wait forever for
      * a node that cannot start.
      */
-    private static void inParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
+    private static void runInParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
         CompletionService<Integer> tasks = new ExecutorCompletionService<>(Executors.newCachedThreadPool());
         var running = IntStream.range(0, count)
-                .mapToObj(number -> tasks.submit(() -> {
-                    task.run(number);
-                    return number;
+                .mapToObj(index -> tasks.submit(() -> {
+                    task.run(index);
+                    return index;
                 }))
                 .toList();
-        for (int left = running.size(); left > 0; left--) {
-            var ended = tasks.poll(STEP_MINUTES_MAX, TimeUnit.MINUTES);
-            if (ended == null) {
+        for (int remaining = running.size(); remaining > 0; remaining--) {
+            var finished = tasks.poll(STEP_MINUTES_MAX, TimeUnit.MINUTES);
+            if (finished == null) {
                 throw new IOException("no node or client has finished for " + STEP_MINUTES_MAX + " minutes");
             }
-            ended.get();
+            finished.get();
         }
     }
 }

@@ -19,10 +19,10 @@ public record AddressRange(InetAddress address, int prefixBits) {
     /** Parses {@code ADDRESS} or {@code ADDRESS/BITS}. */
     static Optional<AddressRange> parse(String text) {
         String[] parts = text.split("/", 2);
-        return literal(parts[0]).flatMap(address -> {
-            int all = Byte.SIZE * address.getAddress().length;
-            int bits = parts.length == 1 ? all : parts[1].matches("\\d{1,3}") ? Integer.parseInt(parts[1]) : all + 1;
-            return bits <= all ? Optional.of(new AddressRange(address, bits)) : Optional.empty();
+        return parseIpLiteral(parts[0]).flatMap(address -> {
+            int addressBits = Byte.SIZE * address.getAddress().length;
+            int bits = parts.length == 1 ? addressBits : parts[1].matches("\\d{1,3}") ? Integer.parseInt(parts[1]) : addressBits + 1;
+            return bits <= addressBits ? Optional.of(new AddressRange(address, bits)) : Optional.empty();
         });
     }
 
@@ -30,7 +30,7 @@ public record AddressRange(InetAddress address, int prefixBits) {
      * Parses an IP address literal, or returns empty for any other string. Never performs a DNS lookup, because the
      * string may come from a client.
      */
-    public static Optional<InetAddress> literal(String text) {
+    public static Optional<InetAddress> parseIpLiteral(String text) {
         try {
             if (IPV4.matcher(text).matches()) {
                 return Optional.of(InetAddress.getByName(text));
@@ -44,10 +44,10 @@ public record AddressRange(InetAddress address, int prefixBits) {
     }
 
     public boolean contains(InetAddress other) {
-        byte[] own = address.getAddress();
-        byte[] theirs = other.getAddress();
-        return own.length == theirs.length
-                && new BigInteger(1, own).xor(new BigInteger(1, theirs)).bitLength()
-                        <= Byte.SIZE * own.length - prefixBits;
+        byte[] networkBytes = address.getAddress();
+        byte[] otherBytes = other.getAddress();
+        return networkBytes.length == otherBytes.length
+                && new BigInteger(1, networkBytes).xor(new BigInteger(1, otherBytes)).bitLength()
+                        <= Byte.SIZE * networkBytes.length - prefixBits;
     }
 }

@@ -16,14 +16,14 @@ final class AdvertisedHost {
      * Returns the members whose host is this machine. An exact host name match takes precedence, because it needs no
      * DNS lookup and works behind NAT.
      */
-    static List<Member> among(InitialMembers members, Machine machine) {
+    static List<Member> findLocalMembers(InitialMembers members, Machine machine) {
         String name = machine.hostName();
         return Stream.<Predicate<String>>of(
-                        name::equalsIgnoreCase, host -> machine.locate(host).isHere(), host -> isNamed(host, machine))
-                .map(test -> members.all().stream()
-                        .filter(member -> test.test(member.host()))
+                        name::equalsIgnoreCase, host -> machine.locateHost(host).isLocal(), host -> matchesHostName(host, machine))
+                .map(hostMatcher -> members.members().stream()
+                        .filter(member -> hostMatcher.test(member.host()))
                         .toList())
-                .filter(found -> !found.isEmpty())
+                .filter(matches -> !matches.isEmpty())
                 .findFirst()
                 .orElse(List.of());
     }
@@ -32,20 +32,20 @@ final class AdvertisedHost {
      * Returns this machine's host in the same form as another member's host: an IP address, a short name or a fully
      * qualified name. The members can resolve that form, and their certificates use it.
      */
-    static Optional<String> writtenLike(String other, Machine machine) {
-        if (isIpAddress(other)) {
-            return machine.addressTowards(other);
+    static Optional<String> deriveFromPeerHost(String peerHost, Machine machine) {
+        if (isIpAddress(peerHost)) {
+            return machine.findSourceAddress(peerHost);
         }
         String name = machine.hostName();
-        String alike =
-                withoutDomain(name) + other.substring(withoutDomain(other).length());
+        String nameInPeerDomain =
+                withoutDomain(name) + peerHost.substring(withoutDomain(peerHost).length());
         return name.isEmpty() || Member.isLoopback(withoutDomain(name))
-                ? machine.addressTowards(other)
-                : Optional.of(machine.locate(alike).isHere() ? alike : name);
+                ? machine.findSourceAddress(peerHost)
+                : Optional.of(machine.locateHost(nameInPeerDomain).isLocal() ? nameInPeerDomain : name);
     }
 
     /** Returns whether {@code host} is this machine's host name. Either name may omit the domain. */
-    static boolean isNamed(String host, Machine machine) {
+    static boolean matchesHostName(String host, Machine machine) {
         String name = machine.hostName();
         return name.equalsIgnoreCase(host)
                 || name.equalsIgnoreCase(withoutDomain(host))

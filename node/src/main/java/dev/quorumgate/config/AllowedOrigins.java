@@ -20,7 +20,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
      * Matches common errors in an origin pattern: a shell wildcard, a trailing slash, a comma-separated list, or a host
      * without a scheme.
      */
-    private static final Pattern ERROR =
+    private static final Pattern COMMON_ERROR =
             Pattern.compile("://\\*|/(\\||$)|,\\s*http|^[\\w-]+(\\\\?\\.[\\w-]+)+(:\\d+)?$");
 
     /**
@@ -29,7 +29,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
      * @throws PatternSyntaxException if the value is not a valid RE2 regular expression
      */
     public static AllowedOrigins parse(String text) {
-        return new AllowedOrigins(Pattern.compile(text), literals(text));
+        return new AllowedOrigins(Pattern.compile(text), extractLiterals(text));
     }
 
     public boolean allows(String origin) {
@@ -40,7 +40,7 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
      * Returns whether the pattern lists {@code origin} literally, rather than matching it through a wildcard. The
      * origin {@code null} never counts, because any site can give its pages that origin.
      */
-    public boolean names(String origin) {
+    public boolean isExplicitlyAllowed(String origin) {
         return literals.contains(origin) && !origin.equals("null") && allows(origin);
     }
 
@@ -48,11 +48,11 @@ public record AllowedOrigins(Pattern pattern, Set<String> literals) {
      * Returns whether a valid origin pattern contains a common error, and so probably does not match the intended
      * origins.
      */
-    static boolean looksMistaken(String text) {
-        return ERROR.matcher(text).find();
+    static boolean isSuspiciousPattern(String text) {
+        return COMMON_ERROR.matcher(text).find();
     }
 
-    private static Set<String> literals(String text) {
+    private static Set<String> extractLiterals(String text) {
         String alternatives = ENCLOSED.matches(text) ? ENCLOSED.matcher(text).replaceFirst("$1") : text;
         // An alternative inside parentheses is only part of an origin.
         while (INNERMOST_GROUP.matcher(alternatives).find()) {

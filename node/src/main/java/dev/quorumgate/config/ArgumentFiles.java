@@ -20,11 +20,11 @@ final class ArgumentFiles {
     private static final int FILES_MAX = 100;
 
     private final Map<String, String> environment;
-    private final ValidationErrors<Flag> problems;
+    private final ValidationErrors<Flag> errors;
 
-    ArgumentFiles(Map<String, String> environment, ValidationErrors<Flag> problems) {
+    ArgumentFiles(Map<String, String> environment, ValidationErrors<Flag> errors) {
         this.environment = environment;
-        this.problems = problems;
+        this.errors = errors;
     }
 
     /** Replaces each {@code @FILE} with the arguments in that file. {@link FlagsLine} defines the syntax. */
@@ -35,9 +35,9 @@ final class ArgumentFiles {
             if (arguments.get(i).startsWith("@")) {
                 String file = arguments.remove(i);
                 if (++filesRead <= FILES_MAX) {
-                    arguments.addAll(i, read(file));
+                    arguments.addAll(i, readFlagsFile(file));
                 } else if (filesRead == FILES_MAX + 1) {
-                    problems.add(file + ": more than " + FILES_MAX + " flags files; does a file include itself?");
+                    errors.add(file + ": more than " + FILES_MAX + " flags files; does a file include itself?");
                 }
                 i--; // the file's first line may name another file
             }
@@ -45,23 +45,23 @@ final class ArgumentFiles {
         return arguments;
     }
 
-    private List<String> read(String argument) {
+    private List<String> readFlagsFile(String argument) {
         try {
             List<String> lines = UnicodeText.decode(Files.readAllBytes(Path.of(argument.substring(1))))
                     .lines()
                     .toList();
             List<String> arguments = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
-                String where = argument + ", line " + (i + 1);
-                arguments.addAll(readLine(lines.get(i).strip(), problem -> problems.add(where + ": " + problem)));
+                String location = argument + ", line " + (i + 1);
+                arguments.addAll(parseLine(lines.get(i).strip(), message -> errors.add(location + ": " + message)));
             }
             return arguments;
         } catch (CharacterCodingException e) {
-            problems.add(argument + ": the flags file is not UTF-8");
+            errors.add(argument + ": the flags file is not UTF-8");
         } catch (NoSuchFileException e) {
-            problems.add(argument + ": the flags file does not exist");
+            errors.add(argument + ": the flags file does not exist");
         } catch (IOException | InvalidPathException e) {
-            problems.add(argument + ": cannot read the flags file: " + e);
+            errors.add(argument + ": cannot read the flags file: " + e);
         }
         return List.of();
     }
@@ -70,21 +70,21 @@ final class ArgumentFiles {
      * Splits one line of a flags file into arguments. A value that is an existing path is never split, because the node
      * would then start without the data stored there.
      */
-    private List<String> readLine(String line, Consumer<String> errors) {
+    private List<String> parseLine(String line, Consumer<String> onError) {
         List<String> arguments = FlagsLine.split(line);
         String wholeValue = line.replaceFirst("^--[^=]*=", "");
-        if (!arguments.isEmpty() && !arguments.get(0).endsWith(wholeValue) && isInUse(wholeValue)) {
+        if (!arguments.isEmpty() && !arguments.get(0).endsWith(wholeValue) && isPathInUse(wholeValue)) {
             if (arguments.size() > 1) {
-                errors.accept("this looks like several flags, but the path '" + wholeValue
+                onError.accept("this looks like several flags, but the path '" + wholeValue
                         + "' is in use. Rename the path and put each flag on its own line, or put the path in quotes");
             }
             return List.of(line);
         }
-        if (arguments.stream().anyMatch(FlagsLine::hasOpenQuote)) {
-            errors.accept("the closing quote is missing");
+        if (arguments.stream().anyMatch(FlagsLine::hasUnclosedQuote)) {
+            onError.accept("the closing quote is missing");
         }
-        if (arguments.stream().skip(1).anyMatch(this::abandonsData)) {
-            errors.accept(
+        if (arguments.stream().skip(1).anyMatch(this::wouldAbandonData)) {
+            onError.accept(
                     Flag.STORAGE_PATH
                             + " follows another flag, and the default data directory contains data. To keep that data, delete the flag; to start empty, put it on its own line");
         }
@@ -96,24 +96,24 @@ final class ArgumentFiles {
      * directory has data. Versions up to 0.3.0 ignored a second flag on a line, and so stored their data in the default
      * directory.
      */
-    private boolean abandonsData(String argument) {
+    private boolean wouldAbandonData(String argument) {
         String prefix = Flag.STORAGE_PATH + "=";
-        String variable = environment
+        String environmentPath = environment
                 .getOrDefault(Flag.STORAGE_PATH.environmentVariable(), "")
                 .strip();
         try {
             return argument.startsWith(prefix)
-                    && !DataLayout.belongsToANode(Path.of(argument.substring(prefix.length())))
-                    && DataLayout.belongsToANode(
-                            variable.isEmpty() ? DefaultStorage.of(environment, Optional.empty()) : Path.of(variable));
+                    && !DataLayout.hasNodeData(Path.of(argument.substring(prefix.length())))
+                    && DataLayout.hasNodeData(
+                            environmentPath.isEmpty() ? DefaultStorage.resolve(environment, Optional.empty()) : Path.of(environmentPath));
         } catch (InvalidPathException e) {
             return false;
         }
     }
 
-    private static boolean isInUse(String path) {
+    private static boolean isPathInUse(String path) {
         try {
-            return Files.exists(Path.of(path)) || Files.exists(DefaultStorage.beside(Path.of(path)));
+            return Files.exists(Path.of(path)) || Files.exists(DefaultStorage.forPersistenceFile(Path.of(path)));
         } catch (InvalidPathException e) {
             return false;
         }

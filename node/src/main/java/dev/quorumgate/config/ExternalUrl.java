@@ -18,7 +18,7 @@ record ExternalUrl(Optional<String> base, String path) {
     static final ExternalUrl NONE = new ExternalUrl(Optional.empty(), "");
 
     /** Splits a URL into origin and path. Adapted from RFC 3986, appendix B. */
-    private static final Pattern PARTS = Pattern.compile("(?<origin>([^:/?#]*:)?(//[^/?#]*)?)(?<path>[^?#]*).*");
+    private static final Pattern URL_COMPONENTS = Pattern.compile("(?<origin>([^:/?#]*:)?(//[^/?#]*)?)(?<path>[^?#]*).*");
 
     private static final Pattern VALID_ORIGIN =
             Pattern.compile("(?i)([a-z][a-z\\d+.-]*:)?(//(\\[[\\w:.%-]+]|[^\\s:\\[{}|^`\\\\]*)(:\\d*)?)?");
@@ -28,12 +28,12 @@ record ExternalUrl(Optional<String> base, String path) {
 
     /** Parses a URL without credentials. Returns empty if it is malformed. */
     static Optional<ExternalUrl> parse(String text) {
-        Matcher parts = PARTS.matcher(text);
-        if (!parts.matches()) {
+        Matcher components = URL_COMPONENTS.matcher(text);
+        if (!components.matches()) {
             return Optional.empty();
         }
-        String origin = parts.group("origin");
-        String path = parts.group("path");
+        String origin = components.group("origin");
+        String path = components.group("path");
         if (!VALID_ORIGIN.matcher(origin).matches()
                 || INVALID_ESCAPE.matcher(path).find()) {
             return Optional.empty();
@@ -45,14 +45,14 @@ record ExternalUrl(Optional<String> base, String path) {
         return Optional.of(new ExternalUrl(
                 Optional.of(origin)
                         .filter(COMPLETE_ORIGIN.asMatchPredicate())
-                        .map(complete -> complete + escape(path).replaceFirst("/$", "")),
+                        .map(completeOrigin -> completeOrigin + escape(path).replaceFirst("/$", "")),
                 URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8)));
     }
 
     private static String escape(String path) {
         return NEEDS_ESCAPE
                 .matcher(path)
-                .replaceAll(each ->
-                        URLEncoder.encode(each.group(), StandardCharsets.UTF_8).replace("+", "%20"));
+                .replaceAll(match ->
+                        URLEncoder.encode(match.group(), StandardCharsets.UTF_8).replace("+", "%20"));
     }
 }

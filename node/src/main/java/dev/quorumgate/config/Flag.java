@@ -210,9 +210,9 @@ enum Flag {
      * @param nameAndDefault the flag name and default value, as {@code --name=default}
      */
     Flag(String nameAndDefault, String help) {
-        int equals = nameAndDefault.indexOf('=');
-        this.flagName = nameAndDefault.substring("--".length(), equals);
-        this.defaultValue = nameAndDefault.substring(equals + 1);
+        int separatorIndex = nameAndDefault.indexOf('=');
+        this.flagName = nameAndDefault.substring("--".length(), separatorIndex);
+        this.defaultValue = nameAndDefault.substring(separatorIndex + 1);
         this.help = help;
     }
 
@@ -221,7 +221,7 @@ enum Flag {
     }
 
     /** Looks up a flag by its name, given without the leading dashes. */
-    static Optional<Flag> named(String name) {
+    static Optional<Flag> findByName(String name) {
         return all().stream().filter(flag -> flag.flagName.equals(name)).findFirst();
     }
 

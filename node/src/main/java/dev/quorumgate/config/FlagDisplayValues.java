@@ -9,11 +9,11 @@ import java.util.TreeMap;
 /**
  * The flag values that the web UI and API responses display.
  *
- * @param all the value of every flag, keyed by flag name without the leading dashes
- * @param given the flags set on the command line or in the environment, formatted as command-line arguments
+ * @param valuesByName the value of every flag, keyed by flag name without the leading dashes
+ * @param explicitFlags the flags set on the command line or in the environment, formatted as command-line arguments
  */
-public record FlagDisplayValues(SortedMap<String, String> all, List<String> given) {
-    private static final Set<String> OF_THE_ORIGINAL = Set.of(
+public record FlagDisplayValues(SortedMap<String, String> valuesByName, List<String> explicitFlags) {
+    private static final Set<String> PUSHGATEWAY_FLAGS = Set.of(
             "log.format",
             "log.level",
             "persistence.file",
@@ -30,7 +30,7 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
             "web.telemetry-path");
 
     /** The flags that another node must not copy, because they identify this node or its data, or depend on systemd. */
-    private static final Set<String> OF_ONE_NODE = Set.of(
+    private static final Set<String> NODE_SPECIFIC_FLAGS = Set.of(
             "--admin.advertise-address",
             "--admin.listen-address",
             "--backup.restore-from",
@@ -46,16 +46,16 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
             "--web.systemd-socket");
 
     public FlagDisplayValues {
-        all = Collections.unmodifiableSortedMap(new TreeMap<>(all));
-        given = List.copyOf(given);
+        valuesByName = Collections.unmodifiableSortedMap(new TreeMap<>(valuesByName));
+        explicitFlags = List.copyOf(explicitFlags);
     }
 
     /**
      * Returns the values of all flags, replacing defaults with the node ID, addresses and files that the node actually
      * uses.
      */
-    public SortedMap<String, String> inEffect(NodeConfig.Web web, NodeConfig.Cluster cluster) {
-        SortedMap<String, String> flags = new TreeMap<>(all);
+    public SortedMap<String, String> effectiveValues(NodeConfig.Web web, NodeConfig.Cluster cluster) {
+        SortedMap<String, String> flags = new TreeMap<>(valuesByName);
         flags.put(
                 Flag.CLUSTER_LISTEN_ADDRESS.flagName(), cluster.listenAddress().toString());
         flags.put(Flag.CLUSTER_NODE_ID.flagName(), cluster.self().name());
@@ -78,9 +78,9 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
     /**
      * Returns the explicitly set flags that a new member also needs, with placeholders for the new member's TLS files.
      */
-    public List<String> ofNewNodes() {
-        return given.stream()
-                .filter(flag -> !OF_ONE_NODE.contains(flag.split("=", 2)[0]))
+    public List<String> flagsForNewMember() {
+        return explicitFlags.stream()
+                .filter(flag -> !NODE_SPECIFIC_FLAGS.contains(flag.split("=", 2)[0]))
                 .map(flag -> flag.replaceFirst("(?s)^(--\\w+\\.tls-cert-file)=.*", "$1=ITS_CERTIFICATE")
                         .replaceFirst("(?s)^(--\\w+\\.tls-key-file)=.*", "$1=ITS_KEY")
                         .replaceFirst("(?s)^(--\\w+\\.tls-ca-file)=.*", "$1=AUTHORITIES"))
@@ -90,9 +90,9 @@ public record FlagDisplayValues(SortedMap<String, String> all, List<String> give
     /**
      * Returns only the flags that the Pushgateway also has, because clients of {@code /api/v1/status} expect no others.
      */
-    public SortedMap<String, String> ofTheOriginal() {
-        SortedMap<String, String> flags = new TreeMap<>(all);
-        flags.keySet().retainAll(OF_THE_ORIGINAL);
+    public SortedMap<String, String> pushgatewayFlags() {
+        SortedMap<String, String> flags = new TreeMap<>(valuesByName);
+        flags.keySet().retainAll(PUSHGATEWAY_FLAGS);
         return flags;
     }
 }

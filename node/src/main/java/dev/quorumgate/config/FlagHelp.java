@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 /** Generates the flags section of {@code quorumgate serve --help}. */
 public final class FlagHelp {
     /** Matches one line of help text, wrapped to 100 characters including the indent. */
-    private static final Pattern LINE = Pattern.compile("(.{1,94})( |$)");
+    private static final Pattern WRAPPED_LINE = Pattern.compile("(.{1,94})( |$)");
 
-    private static final String OTHERS = """
+    private static final String GENERAL_OPTIONS_HELP = """
               -h, --help
                   Show this help.
               --version
@@ -29,7 +29,7 @@ public final class FlagHelp {
     }
 
     /** Renders the help text, which lists each flag with its default, environment variable and description. */
-    public static String text() {
+    public static String render() {
         StringBuilder text = new StringBuilder();
         for (Flag flag : Flag.all()) {
             if (flag.isSwitch()) {
@@ -39,8 +39,8 @@ public final class FlagHelp {
                 text.append(flag.defaultValue().isEmpty() ? "\"\"" : flag.defaultValue());
             }
             text.append("  (").append(flag.environmentVariable()).append(")\n");
-            text.append(LINE.matcher(flag.help()).replaceAll("      $1\n"));
+            text.append(WRAPPED_LINE.matcher(flag.help()).replaceAll("      $1\n"));
         }
-        return text.append(OTHERS).toString();
+        return text.append(GENERAL_OPTIONS_HELP).toString();
     }
 }

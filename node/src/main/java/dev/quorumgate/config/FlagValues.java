@@ -11,18 +11,18 @@ import java.util.Optional;
 
 /** The raw string values of the flags set on the command line or in the environment. */
 final class FlagValues {
-    private static final String NEGATION = "no-";
+    private static final String NEGATION_PREFIX = "no-";
 
-    private final Map<Flag, List<String>> given = new EnumMap<>(Flag.class);
-    private final ValidationErrors<Flag> problems;
+    private final Map<Flag, List<String>> explicitValues = new EnumMap<>(Flag.class);
+    private final ValidationErrors<Flag> errors;
 
     /**
      * Parses {@code --flag=value}, {@code --flag value}, {@code --switch}, {@code --no-switch} and {@code @FILE}. The
      * command line takes precedence over the environment.
      */
-    FlagValues(List<String> commandLine, Map<String, String> environment, ValidationErrors<Flag> problems) {
-        this.problems = problems;
-        readArguments(new ArgumentFiles(environment, problems).expand(commandLine));
+    FlagValues(List<String> commandLine, Map<String, String> environment, ValidationErrors<Flag> errors) {
+        this.errors = errors;
+        readArguments(new ArgumentFiles(environment, errors).expand(commandLine));
         readEnvironment(environment);
     }
 
@@ -33,28 +33,28 @@ final class FlagValues {
     }
 
     List<String> getAll(Flag flag) {
-        return given.getOrDefault(flag, List.of(flag.defaultValue()));
+        return explicitValues.getOrDefault(flag, List.of(flag.defaultValue()));
     }
 
-    boolean isGiven(Flag flag) {
-        return given.containsKey(flag);
+    boolean isSet(Flag flag) {
+        return explicitValues.containsKey(flag);
     }
 
     /**
      * Parses an address from a flag value. If the address is invalid, records an error and returns a placeholder with
      * no host and port 0.
      */
-    ListenAddress address(Flag flag, String text) {
+    ListenAddress parseAddress(Flag flag, String text) {
         return ListenAddress.parse(text).orElseGet(() -> {
-            problems.add(flag, "expected host:port, :port or [ipv6]:port, with a port up to 65535, got '" + text + "'");
+            errors.add(flag, "expected host:port, :port or [ipv6]:port, with a port up to 65535, got '" + text + "'");
             return new ListenAddress("", 0);
         });
     }
 
     /** Returns the explicitly set flags, including those from the environment, as command-line arguments. */
     List<String> asArguments() {
-        return given.entrySet().stream()
-                .flatMap(each -> each.getValue().stream().map(value -> each.getKey() + "=" + value))
+        return explicitValues.entrySet().stream()
+                .flatMap(entry -> entry.getValue().stream().map(value -> entry.getKey() + "=" + value))
                 .toList();
     }
 
@@ -65,7 +65,7 @@ final class FlagValues {
                 continue; // an unset shell variable leaves an empty argument, and -- ends the flags
             }
             if (!argument.startsWith("--")) {
-                problems.add("unexpected argument '" + argument + "'; flags begin with --");
+                errors.add("unexpected argument '" + argument + "'; flags begin with --");
                 continue;
             }
             String[] parts = argument.substring(2).split("=", 2);
@@ -74,15 +74,15 @@ final class FlagValues {
             boolean valueFollows = !hasValue
                     && i + 1 < arguments.size()
                     && !arguments.get(i + 1).startsWith("--");
-            Optional<Flag> negated = negated(name);
-            Optional<Flag> flag = negated.or(() -> Flag.named(name));
+            Optional<Flag> negated = findNegatedFlag(name);
+            Optional<Flag> flag = negated.or(() -> Flag.findByName(name));
             if (flag.isEmpty()) {
                 String value = hasValue ? parts[1] : valueFollows ? arguments.get(i + 1) : "";
-                problems.add("--" + name + ": "
-                        + UnsupportedFlags.advice(name, value).orElseGet(() -> unknown(name)));
+                errors.add("--" + name + ": "
+                        + UnsupportedFlags.findMigrationAdvice(name, value).orElseGet(() -> describeUnknownFlag(name)));
                 i += valueFollows ? 1 : 0; // do not report the flag's value as a second error
             } else if (negated.isPresent() && hasValue) {
-                problems.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
+                errors.add("--" + name + ": takes no value; write " + flag.get() + "=true or =false");
             } else if (hasValue) {
                 put(flag.get(), parts[1]);
             } else if (flag.get().isSwitch()) {
@@ -90,34 +90,34 @@ final class FlagValues {
             } else if (valueFollows) {
                 put(flag.get(), arguments.get(++i));
             } else {
-                problems.add(flag.get(), "needs a value");
+                errors.add(flag.get(), "needs a value");
             }
         }
     }
 
-    private static String unknown(String name) {
+    private static String describeUnknownFlag(String name) {
         if (name.contains(" ")) {
             return "write a flag as --name=value, and each flag as a separate argument";
         }
         return "unknown flag"
-                + SpellingSuggestions.likely(
+                + SpellingSuggestions.findLikelyMatch(
                                 name, Flag.all().stream().map(Flag::flagName).toList())
-                        .map(near -> "; did you mean --" + near + "?")
+                        .map(suggestion -> "; did you mean --" + suggestion + "?")
                         .orElse("; --help lists them all");
     }
 
     /** Returns the boolean flag that a name of the form {@code no-FLAG} turns off, or empty for any other name. */
-    private static Optional<Flag> negated(String name) {
-        return name.startsWith(NEGATION)
-                ? Flag.named(name.substring(NEGATION.length())).filter(Flag::isSwitch)
+    private static Optional<Flag> findNegatedFlag(String name) {
+        return name.startsWith(NEGATION_PREFIX)
+                ? Flag.findByName(name.substring(NEGATION_PREFIX.length())).filter(Flag::isSwitch)
                 : Optional.empty();
     }
 
     private void put(Flag flag, String value) {
-        if (isGiven(flag) && !flag.isRepeatable()) {
-            problems.add(flag, "given more than once");
+        if (isSet(flag) && !flag.isRepeatable()) {
+            errors.add(flag, "given more than once");
         }
-        given.computeIfAbsent(flag, any -> new ArrayList<>()).add(value);
+        explicitValues.computeIfAbsent(flag, unused -> new ArrayList<>()).add(value);
     }
 
     private void readEnvironment(Map<String, String> environment) {
@@ -125,8 +125,8 @@ final class FlagValues {
             // An environment file that was saved on Windows has a carriage return after each value.
             String value =
                     environment.getOrDefault(flag.environmentVariable(), "").strip();
-            if (!value.isEmpty() && !isGiven(flag)) {
-                given.put(flag, flag.isRepeatable() ? Arrays.asList(value.split(",")) : List.of(value));
+            if (!value.isEmpty() && !isSet(flag)) {
+                explicitValues.put(flag, flag.isRepeatable() ? Arrays.asList(value.split(",")) : List.of(value));
             }
         }
     }

@@ -21,8 +21,8 @@ final class FlagsLine {
     private static final Pattern VALUE_END = Pattern.compile("\\h(?=" + NEXT_ARGUMENT + "|" + COMMENT + ")");
     private static final Pattern NAME = Pattern.compile("(--[\\w.-]++)(?:\\h*+=\\h*+|\\h++(?!--))");
     private static final Pattern QUOTED = Pattern.compile("(?:" + NAME + "|(?=.--))([\"'])(.*?)\\2(?![^\\h\\\\])");
-    private static final Pattern OPEN_QUOTE = Pattern.compile("--[\\w.-]+=(\"[^\"]*|'[^']*)");
-    private static final Pattern SUSPICIOUS = Pattern.compile("\\h(?:[#@]|\\p{Pd}{1,2}[a-zA-Z])");
+    private static final Pattern UNCLOSED_QUOTE = Pattern.compile("--[\\w.-]+=(\"[^\"]*|'[^']*)");
+    private static final Pattern EMBEDDED_FLAG_OR_COMMENT = Pattern.compile("\\h(?:[#@]|\\p{Pd}{1,2}[a-zA-Z])");
 
     private FlagsLine() {}
 
@@ -30,34 +30,34 @@ final class FlagsLine {
         List<String> arguments = new ArrayList<>();
         Matcher quoted = QUOTED.matcher(line);
         Matcher valueEnd = VALUE_END.matcher(line);
-        int at = 0;
-        while (at < line.length() && line.charAt(at) != '#') {
-            if (isFiller(line.charAt(at))) {
-                at++;
-            } else if (quoted.region(at, line.length()).lookingAt()) {
+        int offset = 0;
+        while (offset < line.length() && line.charAt(offset) != '#') {
+            if (isSpaceOrBackslash(line.charAt(offset))) {
+                offset++;
+            } else if (quoted.region(offset, line.length()).lookingAt()) {
                 arguments.add(quoted.group(1) == null ? quoted.group(3) : quoted.group(1) + "=" + quoted.group(3));
-                at = quoted.end();
+                offset = quoted.end();
             } else {
-                int end = valueEnd.find(at) ? valueEnd.start() : line.length();
-                arguments.add(unquoted(line.substring(at, end)));
-                at = end + 1;
+                int end = valueEnd.find(offset) ? valueEnd.start() : line.length();
+                arguments.add(parseUnquotedArgument(line.substring(offset, end)));
+                offset = end + 1;
             }
         }
         return arguments;
     }
 
     /** Returns whether a flag value appears to include a comment or another flag. */
-    static boolean looksUnsplit(String value) {
-        return SUSPICIOUS.matcher(value).find();
+    static boolean hasEmbeddedFlagOrComment(String value) {
+        return EMBEDDED_FLAG_OR_COMMENT.matcher(value).find();
     }
 
-    static boolean hasOpenQuote(String argument) {
-        return OPEN_QUOTE.matcher(argument).matches();
+    static boolean hasUnclosedQuote(String argument) {
+        return UNCLOSED_QUOTE.matcher(argument).matches();
     }
 
-    private static String unquoted(String text) {
+    private static String parseUnquotedArgument(String text) {
         int end = text.length();
-        while (end > 0 && isFiller(text.charAt(end - 1))) {
+        while (end > 0 && isSpaceOrBackslash(text.charAt(end - 1))) {
             end--;
         }
         String argument = text.substring(0, end);
@@ -69,7 +69,7 @@ final class FlagsLine {
      * Returns whether the character is whitespace or a backslash. Lines pasted from a shell script end with a
      * continuation backslash.
      */
-    private static boolean isFiller(char c) {
+    private static boolean isSpaceOrBackslash(char c) {
         return c == '\\' || Character.isWhitespace(c) || Character.isSpaceChar(c);
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.common.text.ValidationErrors;
 public final class InvalidConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    InvalidConfigException(ValidationErrors<Flag> problems) {
-        super(String.join("\n", problems.all()));
+    InvalidConfigException(ValidationErrors<Flag> errors) {
+        super(String.join("\n", errors.errors()));
     }
 }

@@ -16,17 +16,17 @@ import java.util.regex.Pattern;
  * @param port the port, up to 65535, or 0 for an ephemeral port
  */
 public record ListenAddress(String host, int port) {
-    /** The prefix of the message that {@link #refusal} returns when another process uses the port. */
+    /** The prefix of the message that {@link #explainBindError} returns when another process uses the port. */
     public static final String IN_USE = "Address already in use";
 
-    private static final String DENIED = "Permission denied";
+    private static final String PERMISSION_DENIED = "Permission denied";
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
-    private static final Pattern FORM = Pattern.compile("(\\[([^\\]]*)\\]|[^:\\[\\]]*):(\\d{1,5})");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[([^\\]]*)\\]|[^:\\[\\]]*):(\\d{1,5})");
 
     /** Parses {@code host:port}, {@code :port} or {@code [ipv6]:port}. */
     static Optional<ListenAddress> parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = HOST_AND_PORT.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
@@ -45,7 +45,7 @@ public record ListenAddress(String host, int port) {
     }
 
     /** Returns whether this is a wildcard address, which binds to all network interfaces. */
-    public boolean isAnywhere() {
+    public boolean isWildcard() {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("0:0:0:0:0:0:0:0");
     }
 
@@ -56,14 +56,14 @@ public record ListenAddress(String host, int port) {
     public boolean overlaps(ListenAddress other) {
         return port != 0
                 && port == other.port
-                && (isAnywhere() || other.isAnywhere() || resolved().equals(other.resolved()));
+                && (isWildcard() || other.isWildcard() || resolve().equals(other.resolve()));
     }
 
     /**
      * Returns this address with the host resolved to the IP address that a socket would bind. An unresolvable host is
      * left unchanged.
      */
-    public ListenAddress resolved() {
+    public ListenAddress resolve() {
         InetSocketAddress socket = toSocketAddress();
         return socket.isUnresolved()
                 ? this
@@ -80,7 +80,7 @@ public record ListenAddress(String host, int port) {
      *
      * @throws IOException if the address is in use or does not belong to this machine
      */
-    public void tryToListen() throws IOException {
+    public void checkBindable() throws IOException {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(toSocketAddress());
@@ -93,14 +93,14 @@ public record ListenAddress(String host, int port) {
      *
      * @throws IOException if this process may not use the port, or the host is not this machine
      */
-    public void requirePermitted() throws IOException {
-        new ListenAddress(host, 0).tryToListen();
+    public void checkBindPermission() throws IOException {
+        new ListenAddress(host, 0).checkBindable();
         try {
             if (port < FIRST_UNPRIVILEGED_PORT) {
-                tryToListen();
+                checkBindable();
             }
         } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).contains(DENIED)) {
+            if (String.valueOf(e.getMessage()).contains(PERMISSION_DENIED)) {
                 throw e;
             }
         }
@@ -113,18 +113,18 @@ public record ListenAddress(String host, int port) {
     }
 
     /** Converts an operating system bind error into a message with the cause and a suggested fix. */
-    public static String refusal(String system) {
-        if (system.contains("Cannot assign requested address")) {
+    public static String explainBindError(String systemMessage) {
+        if (systemMessage.contains("Cannot assign requested address")) {
             return "Cannot assign requested address; this machine has no such address, choose one of its own";
         }
-        if (system.contains(DENIED)) {
-            return DENIED
+        if (systemMessage.contains(PERMISSION_DENIED)) {
+            return PERMISSION_DENIED
                     + "; a port below 1024 needs the capability CAP_NET_BIND_SERVICE. Choose a higher port, or run"
                     + " 'systemctl edit quorumgate' and add these lines under [Service]: AmbientCapabilities=CAP_NET_BIND_SERVICE,"
                     + " CapabilityBoundingSet=CAP_NET_BIND_SERVICE and PrivateUsers=no";
         }
         // Some libraries add call names and error numbers to the message.
-        String reason = system.contains(IN_USE) ? IN_USE : system;
+        String reason = systemMessage.contains(IN_USE) ? IN_USE : systemMessage;
         return reason + "; stop the process that uses the port, or choose another address";
     }
 }

@@ -18,13 +18,13 @@ final class LocalMachine implements Machine {
     /**
      * The file that holds the host name on Linux. Preferred to the Java API, which fails if the name does not resolve.
      */
-    private static final Path NAME_ON_LINUX = Path.of("/proc/sys/kernel/hostname");
+    private static final Path LINUX_HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
     @Override
     public String hostName() {
         try {
-            return Files.isReadable(NAME_ON_LINUX)
-                    ? String.join("", Files.readAllLines(NAME_ON_LINUX)).strip()
+            return Files.isReadable(LINUX_HOSTNAME_FILE)
+                    ? String.join("", Files.readAllLines(LINUX_HOSTNAME_FILE)).strip()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
             return "";
@@ -32,7 +32,7 @@ final class LocalMachine implements Machine {
     }
 
     @Override
-    public Location locate(String host) {
+    public Location locateHost(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
             if (address.isLoopbackAddress()) {
@@ -45,7 +45,7 @@ final class LocalMachine implements Machine {
     }
 
     @Override
-    public String nameOf(String address) {
+    public String reverseLookup(String address) {
         try {
             return InetAddress.getByName(address).getCanonicalHostName();
         } catch (IOException e) {
@@ -59,7 +59,7 @@ final class LocalMachine implements Machine {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
                     .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-                    .map(LocalMachine::text)
+                    .map(LocalMachine::formatAddress)
                     .toList();
         } catch (IOException e) {
             return List.of();
@@ -67,20 +67,20 @@ final class LocalMachine implements Machine {
     }
 
     @Override
-    public Optional<String> addressTowards(String host) {
+    public Optional<String> findSourceAddress(String host) {
         // Connecting a UDP socket selects a route without sending anything.
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(host, Member.ADMIN_PORT));
             return Optional.of(socket.getLocalAddress())
                     .filter(address -> !address.isAnyLocalAddress())
-                    .map(LocalMachine::text);
+                    .map(LocalMachine::formatAddress);
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty();
         }
     }
 
     /** Formats an IP address without its {@code %interface} suffix, which is meaningless on other machines. */
-    private static String text(InetAddress address) {
+    private static String formatAddress(InetAddress address) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }
 }

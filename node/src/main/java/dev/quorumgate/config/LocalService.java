@@ -13,14 +13,14 @@ public record LocalService(List<String> arguments, Map<String, String> environme
      * The environment variable that names the service's flags file. The package launcher sets it, and also exports the
      * service's own variables.
      */
-    static final String VARIABLE = "QUORUMGATE_SERVICE_FLAGS";
+    static final String FLAGS_FILE_VARIABLE = "QUORUMGATE_SERVICE_FLAGS";
 
     /**
      * Returns the local systemd service's settings, or empty if this machine has no service. The flags file may be
      * missing, because a service can be configured through environment variables alone.
      */
     public static Optional<LocalService> of(Map<String, String> environment, Machine machine) {
-        return Optional.ofNullable(environment.get(VARIABLE))
+        return Optional.ofNullable(environment.get(FLAGS_FILE_VARIABLE))
                 .map(file -> new LocalService(
                         Files.notExists(Path.of(file)) ? List.of() : List.of("@" + file), environment, machine));
     }
@@ -34,12 +34,12 @@ public record LocalService(List<String> arguments, Map<String, String> environme
     }
 
     /** Returns the node's certificate and key, with the CAs of its admin port. */
-    public Optional<NodeConfig.TlsFiles> tls() {
+    public Optional<NodeConfig.TlsFiles> tlsFiles() {
         return newReader().readServiceTls();
     }
 
     /** Reads the member settings, which may need a DNS lookup. */
-    public MemberSettings readMember() {
+    public MemberSettings readMemberSettings() {
         return newReader().readServiceMember();
     }
 
@@ -51,7 +51,7 @@ public record LocalService(List<String> arguments, Map<String, String> environme
      * The cluster member settings of the local systemd service.
      *
      * @param initialMembers the value of {@code --cluster.initial-members}
-     * @param joins true if {@code --cluster.join} is set
+     * @param hasJoinFlag true if {@code --cluster.join} is set
      * @param securityFlags the flags that enable TLS and authentication
      * @param errors the configuration errors, if any; the other components may then be wrong
      */
@@ -59,11 +59,11 @@ public record LocalService(List<String> arguments, Map<String, String> environme
             Path storage,
             String name,
             Optional<String> initialMembers,
-            boolean joins,
+            boolean hasJoinFlag,
             List<String> securityFlags,
             Optional<String> errors) {
         /** Returns whether {@code directory} is the service's data directory. The directory need not exist. */
-        public boolean owns(Path directory) {
+        public boolean isDataDirectory(Path directory) {
             try {
                 return Files.isSameFile(
                         storage.normalize(), directory.toAbsolutePath().normalize());

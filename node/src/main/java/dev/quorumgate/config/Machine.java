@@ -25,7 +25,7 @@ public interface Machine {
         /** An unresolvable host: the name is wrong, or DNS is unavailable. */
         UNKNOWN;
 
-        public boolean isHere() {
+        public boolean isLocal() {
             return this == LOOPBACK || this == INTERFACE;
         }
     }
@@ -33,14 +33,14 @@ public interface Machine {
     /** Returns the host name, or an empty string if the operating system does not report one. */
     String hostName();
 
-    Location locate(String host);
+    Location locateHost(String host);
 
     /** Returns the IP addresses of all network interfaces, excluding loopback and link-local addresses. */
     List<String> addresses();
 
     /** Returns the fully qualified host name for an IP address, or the address itself if the lookup fails. */
-    String nameOf(String address);
+    String reverseLookup(String address);
 
     /** Returns the local IP address used for connections to {@code host}, or empty if there is no route. */
-    Optional<String> addressTowards(String host);
+    Optional<String> findSourceAddress(String host);
 }

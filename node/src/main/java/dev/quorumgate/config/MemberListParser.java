@@ -18,7 +18,7 @@ public final class MemberListParser {
     static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
     /** The syntax of a member list entry, for help texts and error messages. */
-    public static final String FORM = "[NAME=]HOST[:RAFTPORT[:ADMINPORT]]";
+    public static final String ENTRY_SYNTAX = "[NAME=]HOST[:RAFTPORT[:ADMINPORT]]";
 
     /** Matches a host without a port. A bare number does not match, because it is a port with a missing colon. */
     static final Pattern HOST = Pattern.compile("\\[[^\\]]+]|(?!\\d+$)[\\w.-]+");
@@ -31,10 +31,10 @@ public final class MemberListParser {
     /**
      * Parses a comma-separated member list.
      *
-     * @param problems receives one message per error
+     * @param onError receives one message per error
      * @return the members, or empty if the list is invalid
      */
-    public static Optional<InitialMembers> parse(String text, Consumer<String> problems) {
+    public static Optional<InitialMembers> parse(String text, Consumer<String> onError) {
         List<Member> members = new ArrayList<>();
         boolean isValid = true;
         for (String entry : text.split(",", -1)) {
@@ -43,7 +43,7 @@ public final class MemberListParser {
                 members.add(member.get());
             } else {
                 isValid = false;
-                problems.accept("expected comma-separated " + FORM + ", got '" + entry + "'");
+                onError.accept("expected comma-separated " + ENTRY_SYNTAX + ", got '" + entry + "'");
             }
         }
         if (!isValid) {
@@ -52,7 +52,7 @@ public final class MemberListParser {
         try {
             return Optional.of(new InitialMembers(members));
         } catch (IllegalArgumentException e) {
-            problems.accept(e.getMessage() + " in '" + text + "'");
+            onError.accept(e.getMessage() + " in '" + text + "'");
             return Optional.empty();
         }
     }
@@ -65,7 +65,7 @@ public final class MemberListParser {
             return Optional.empty();
         }
         String host = matcher.group("host").replaceAll("[\\[\\]]", "");
-        String name = Objects.requireNonNullElse(matcher.group("name"), Member.nameOf(host));
+        String name = Objects.requireNonNullElse(matcher.group("name"), Member.defaultNameFor(host));
         int raftPort = matcher.group("raft") == null ? Member.RAFT_PORT : Integer.parseInt(matcher.group("raft"));
         int adminPort = matcher.group("admin") == null ? raftPort + 1 : Integer.parseInt(matcher.group("admin"));
         if (!NODE_NAME.matcher(name).matches()

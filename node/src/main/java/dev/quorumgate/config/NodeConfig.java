@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param trashBytes the maximum size of the trash, which holds deleted groups
  * @param backups the scheduled backup settings, or empty if scheduled backups are disabled
  * @param shutdownDelay how long the node keeps serving after a shutdown request
- * @param shownFlags the flag values for the web UI and API responses
+ * @param displayFlags the flag values for the web UI and API responses
  * @param warnings messages about settings that are valid but probably unintended
  */
 public record NodeConfig(
@@ -39,7 +39,7 @@ public record NodeConfig(
         Scrape scrape,
         Raft raft,
         Log log,
-        FlagDisplayValues shownFlags,
+        FlagDisplayValues displayFlags,
         List<String> warnings) {
     /**
      * The HTTP server settings.
@@ -56,8 +56,8 @@ public record NodeConfig(
      * @param prometheusUrl the base URL for links to Prometheus graphs, without a trailing slash
      * @param telemetryPath the scrape path, without the route prefix
      * @param routePrefix the prefix of all HTTP paths, with a leading slash and no trailing slash, or an empty string
-     * @param lifecycle true if HTTP requests may stop the node
-     * @param adminApi true if HTTP requests may delete all groups
+     * @param lifecycleEnabled true if HTTP requests may stop the node
+     * @param adminApiEnabled true if HTTP requests may delete all groups
      */
     public record Web(
             List<ListenAddress> listenAddresses,
@@ -70,8 +70,8 @@ public record NodeConfig(
             Optional<String> prometheusUrl,
             String telemetryPath,
             String routePrefix,
-            boolean lifecycle,
-            boolean adminApi) {
+            boolean lifecycleEnabled,
+            boolean adminApiEnabled) {
         /**
          * Returns the telemetry path both as configured and as the Pushgateway normalizes it. For example, {@code /m/}
          * is also served at {@code /m}.
@@ -94,7 +94,7 @@ public record NodeConfig(
          * Returns default HTTP settings for the given listen addresses, except that health checks require
          * authentication.
          */
-        public static Web on(List<ListenAddress> listenAddresses) {
+        public static Web withDefaults(List<ListenAddress> listenAddresses) {
             return new Web(
                     listenAddresses,
                     false,
@@ -116,8 +116,8 @@ public record NodeConfig(
      *
      * @param self this node's name and advertised addresses
      * @param initialMembers the members of a new cluster, including {@code self}
-     * @param isAlone true if the flags specify neither a member list nor a cluster to join
-     * @param join the admin addresses ({@code host:port}) of the cluster to join, or empty if the node is not joining
+     * @param isStandalone true if the flags specify neither a member list nor a cluster to join
+     * @param joinAddresses the admin addresses ({@code host:port}) of the cluster to join, or empty if the node is not joining
      * @param listenAddress the listen address for Raft traffic
      * @param adminListenAddress the listen address for the admin API, used by operators and other nodes
      * @param tls the TLS files for connections between nodes, or empty if TLS is disabled
@@ -126,24 +126,24 @@ public record NodeConfig(
     public record Cluster(
             Member self,
             InitialMembers initialMembers,
-            boolean isAlone,
-            List<String> join,
+            boolean isStandalone,
+            List<String> joinAddresses,
             boolean autoJoins,
             ListenAddress listenAddress,
             ListenAddress adminListenAddress,
             Optional<TlsFiles> tls,
             Optional<TlsFiles> adminTls) {
         public Cluster {
-            join = List.copyOf(join);
+            joinAddresses = List.copyOf(joinAddresses);
         }
     }
 
     /**
      * The settings for scheduled backups.
      *
-     * @param keep the number of this node's backups to keep in the directory
+     * @param keepCount the number of this node's backups to keep in the directory
      */
-    public record Backups(Path directory, Duration interval, int keep) {}
+    public record Backups(Path directory, Duration interval, int keepCount) {}
 
     /** PEM files for mutual TLS. */
     public record TlsFiles(Path certificate, Path key, Path caCerts) {}
@@ -151,7 +151,7 @@ public record NodeConfig(
     /**
      * The settings for accepting pushes.
      *
-     * @param checked true if pushes are checked for conflicts with other groups
+     * @param checksConsistency true if pushes are checked for conflicts with other groups
      * @param utf8Names true if metric and label names may contain any UTF-8 characters
      * @param dropsTimestamps true to strip sample timestamps instead of rejecting the push
      * @param bodyBytesMax the maximum body size, both before and after decompression
@@ -159,7 +159,7 @@ public record NodeConfig(
      * @param timeout how long a push may wait for a leader
      */
     public record Push(
-            boolean checked,
+            boolean checksConsistency,
             boolean utf8Names,
             boolean dropsTimestamps,
             int bodyBytesMax,
@@ -213,9 +213,9 @@ public record NodeConfig(
     /**
      * The logging settings.
      *
-     * @param access true if each HTTP request is logged
+     * @param accessLogEnabled true if each HTTP request is logged
      */
-    public record Log(Level level, Format format, boolean access) {
+    public record Log(Level level, Format format, boolean accessLogEnabled) {
         public enum Level {
             DEBUG,
             INFO,

@@ -26,23 +26,23 @@ public final class NodeConfigReader {
     private static final int DEFAULT_COMMAND_BYTES = 16 << 20;
 
     /** The accepted spellings of a true flag value, as used by the Pushgateway, Ansible and shell scripts. */
-    private static final Set<String> ON = Set.of("true", "t", "1", "yes", "on");
+    private static final Set<String> TRUE_VALUES = Set.of("true", "t", "1", "yes", "on");
 
-    private static final Set<String> OFF = Set.of("false", "f", "0", "no", "off");
+    private static final Set<String> FALSE_VALUES = Set.of("false", "f", "0", "no", "off");
 
-    private static final String ORIGINS =
+    private static final String ORIGIN_SYNTAX_HINT =
             "write origins as in 'https://shop\\.example|https://.*\\.example\\.org', or '.*' for all";
 
-    private static final String URL_FORMS =
+    private static final String URL_SYNTAX_HINT =
             "a URL such as 'https://example.org/pushgateway/' or a path such as '/pushgateway'";
 
-    private final ValidationErrors<Flag> problems = new ValidationErrors<>();
+    private final ValidationErrors<Flag> errors = new ValidationErrors<>();
     private final FlagValues values;
     private final ClusterFlags clusterFlags;
 
     NodeConfigReader(List<String> arguments, Map<String, String> environment, Machine machine) {
-        this.values = new FlagValues(arguments, environment, problems);
-        this.clusterFlags = new ClusterFlags(values, problems, machine);
+        this.values = new FlagValues(arguments, environment, errors);
+        this.clusterFlags = new ClusterFlags(values, errors, machine);
     }
 
     /**
@@ -60,8 +60,8 @@ public final class NodeConfigReader {
             throws InvalidConfigException {
         NodeConfigReader reader = new NodeConfigReader(arguments, environment, machine);
         NodeConfig config = reader.read(environment);
-        if (!reader.problems.isEmpty()) {
-            throw new InvalidConfigException(reader.problems);
+        if (!reader.errors.isEmpty()) {
+            throw new InvalidConfigException(reader.errors);
         }
         return config;
     }
@@ -73,16 +73,16 @@ public final class NodeConfigReader {
     Optional<NodeConfig.TlsFiles> readServiceTls() {
         // A systemd service resolves relative paths against the root directory.
         Path root = Path.of("/");
-        return memberTls()
-                .map(own -> new NodeConfig.TlsFiles(
-                        root.resolve(own.certificate()),
-                        root.resolve(own.key()),
-                        root.resolve(adminTls().orElse(own).caCerts())));
+        return readClusterTls()
+                .map(files -> new NodeConfig.TlsFiles(
+                        root.resolve(files.certificate()),
+                        root.resolve(files.key()),
+                        root.resolve(readAdminTls().orElse(files).caCerts())));
     }
 
     LocalService.MemberSettings readServiceMember() {
-        Path storage = Path.of("/").resolve(storage());
-        NodeConfig.Cluster cluster = cluster(storage);
+        Path storage = Path.of("/").resolve(readStoragePath());
+        NodeConfig.Cluster cluster = readClusterConfig(storage);
         return new LocalService.MemberSettings(
                 storage,
                 cluster.self().name(),
@@ -91,130 +91,130 @@ public final class NodeConfigReader {
                 values.asArguments().stream()
                         .filter(flag -> flag.matches("--(web\\.config\\.file|(cluster|admin)\\.tls-).*"))
                         .toList(),
-                problems.isEmpty()
+                errors.isEmpty()
                         ? Optional.empty()
-                        : Optional.ofNullable(new InvalidConfigException(problems).getMessage()));
+                        : Optional.ofNullable(new InvalidConfigException(errors).getMessage()));
     }
 
     private NodeConfig read(Map<String, String> environment) {
-        NodeConfig.Web web = web();
+        NodeConfig.Web web = readWebConfig();
         Optional<Path> pushgatewayFile =
-                optionalPath(Flag.PERSISTENCE_FILE).filter(file -> !DefaultStorage.meansNoFile(file));
-        Path storage = values.isGiven(Flag.STORAGE_PATH) ? storage() : DefaultStorage.of(environment, pushgatewayFile);
-        NodeConfig.Cluster cluster = cluster(storage);
+                readOptionalPath(Flag.PERSISTENCE_FILE).filter(file -> !DefaultStorage.disablesPersistence(file));
+        Path storage = values.isSet(Flag.STORAGE_PATH) ? readStoragePath() : DefaultStorage.resolve(environment, pushgatewayFile);
+        NodeConfig.Cluster cluster = readClusterConfig(storage);
         return new NodeConfig(
                 web,
                 storage,
                 pushgatewayFile,
-                bytes(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
-                bytes(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
-                backups(),
-                optionalPath(Flag.BACKUP_RESTORE_FROM),
-                duration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
+                readByteSize(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
+                readByteSize(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
+                readBackupConfig(),
+                readOptionalPath(Flag.BACKUP_RESTORE_FROM),
+                readDuration(Flag.SHUTDOWN_DELAY, Duration.ZERO, Duration.ofMinutes(1)),
                 cluster,
-                push(),
+                readPushConfig(),
                 new NodeConfig.Otlp(
                         Optional.of(values.get(Flag.OTLP_GRPC_LISTEN_ADDRESS))
                                 .filter(text -> !text.isEmpty())
-                                .map(text -> values.address(Flag.OTLP_GRPC_LISTEN_ADDRESS, text)),
-                        bytes(Flag.OTLP_SENDER_MEMORY, 64 << 10, 16L << 30)),
+                                .map(text -> values.parseAddress(Flag.OTLP_GRPC_LISTEN_ADDRESS, text)),
+                        readByteSize(Flag.OTLP_SENDER_MEMORY, 64 << 10, 16L << 30)),
                 new NodeConfig.Limits(
-                        limit(Flag.LIMIT_GROUPS),
-                        limit(Flag.LIMIT_SERIES),
-                        limit(Flag.LIMIT_SERIES_PER_PUSH),
-                        limit(Flag.LIMIT_LABELS),
-                        limit(Flag.LIMIT_LABEL_NAME_LENGTH),
-                        limit(Flag.LIMIT_LABEL_VALUE_LENGTH)),
+                        readLimit(Flag.LIMIT_GROUPS),
+                        readLimit(Flag.LIMIT_SERIES),
+                        readLimit(Flag.LIMIT_SERIES_PER_PUSH),
+                        readLimit(Flag.LIMIT_LABELS),
+                        readLimit(Flag.LIMIT_LABEL_NAME_LENGTH),
+                        readLimit(Flag.LIMIT_LABEL_VALUE_LENGTH)),
                 new NodeConfig.Scrape(
-                        duration(Flag.SCRAPE_TIMEOUT, Duration.ofSeconds(1), Duration.ofMinutes(5)),
-                        duration(Flag.SCRAPE_MAX_STALENESS, Duration.ZERO, Duration.ofDays(365))),
+                        readDuration(Flag.SCRAPE_TIMEOUT, Duration.ofSeconds(1), Duration.ofMinutes(5)),
+                        readDuration(Flag.SCRAPE_MAX_STALENESS, Duration.ZERO, Duration.ofDays(365))),
                 new NodeConfig.Raft(
-                        duration(Flag.RAFT_ELECTION_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(1)),
-                        number(Flag.RAFT_SNAPSHOT_ENTRIES, 10, 10_000_000),
-                        bytes(Flag.RAFT_SNAPSHOT_LOG_SIZE, 256 << 10, 64L << 30)),
+                        readDuration(Flag.RAFT_ELECTION_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(1)),
+                        readLong(Flag.RAFT_SNAPSHOT_ENTRIES, 10, 10_000_000),
+                        readByteSize(Flag.RAFT_SNAPSHOT_LOG_SIZE, 256 << 10, 64L << 30)),
                 new NodeConfig.Log(
-                        choice(Flag.LOG_LEVEL, NodeConfig.Log.Level.values()),
-                        choice(Flag.LOG_FORMAT, NodeConfig.Log.Format.values()),
-                        bool(Flag.LOG_ACCESS)),
-                shownFlags(web.routePrefix(), storage),
-                warnings(EnvironmentCheck.warnings(environment, values), web, cluster));
+                        readEnum(Flag.LOG_LEVEL, NodeConfig.Log.Level.values()),
+                        readEnum(Flag.LOG_FORMAT, NodeConfig.Log.Format.values()),
+                        readBoolean(Flag.LOG_ACCESS)),
+                buildDisplayFlags(web.routePrefix(), storage),
+                collectWarnings(EnvironmentCheck.collectWarnings(environment, values), web, cluster));
     }
 
     /**
      * Builds the flag values for display. The route prefix and persistence interval are normalized as in the
      * Pushgateway.
      */
-    private FlagDisplayValues shownFlags(String routePrefix, Path storage) {
-        SortedMap<String, String> shown = new TreeMap<>();
-        Flag.all().forEach(flag -> shown.put(flag.flagName(), String.join(",", values.getAll(flag))));
-        shown.put(Flag.WEB_ROUTE_PREFIX.flagName(), routePrefix);
-        shown.put(Flag.STORAGE_PATH.flagName(), storage.toString());
-        shown.put(Flag.PERSISTENCE_INTERVAL.flagName(), persistenceInterval());
+    private FlagDisplayValues buildDisplayFlags(String routePrefix, Path storage) {
+        SortedMap<String, String> displayValues = new TreeMap<>();
+        Flag.all().forEach(flag -> displayValues.put(flag.flagName(), String.join(",", values.getAll(flag))));
+        displayValues.put(Flag.WEB_ROUTE_PREFIX.flagName(), routePrefix);
+        displayValues.put(Flag.STORAGE_PATH.flagName(), storage.toString());
+        displayValues.put(Flag.PERSISTENCE_INTERVAL.flagName(), readPersistenceInterval());
         String url = values.get(Flag.WEB_EXTERNAL_URL);
-        shown.put(Flag.WEB_EXTERNAL_URL.flagName(), withoutPassword(url));
+        displayValues.put(Flag.WEB_EXTERNAL_URL.flagName(), stripCredentials(url));
         return new FlagDisplayValues(
-                shown,
+                displayValues,
                 values.asArguments().stream()
-                        .map(flag -> flag.replace(url, withoutPassword(url)))
+                        .map(flag -> flag.replace(url, stripCredentials(url)))
                         .toList());
     }
 
-    private List<String> warnings(List<String> ofEnvironment, NodeConfig.Web web, NodeConfig.Cluster cluster) {
-        List<String> warnings = new ArrayList<>(ofEnvironment);
-        if (values.isGiven(Flag.PERSISTENCE_INTERVAL)) {
+    private List<String> collectWarnings(List<String> environmentWarnings, NodeConfig.Web web, NodeConfig.Cluster cluster) {
+        List<String> warnings = new ArrayList<>(environmentWarnings);
+        if (values.isSet(Flag.PERSISTENCE_INTERVAL)) {
             warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is acknowledged");
         }
         if (web.externalUrl().isEmpty() && !values.get(Flag.WEB_EXTERNAL_URL).matches("|/(?!/).*")) {
             warnings.add(Flag.WEB_EXTERNAL_URL
                     + " lacks a scheme or a valid host, so links do not use it. The node serves under '"
-                    + web.routePrefix() + "/'; expected " + URL_FORMS);
+                    + web.routePrefix() + "/'; expected " + URL_SYNTAX_HINT);
         }
         for (String argument : values.asArguments()) {
-            String[] flag = argument.split("=", 2);
-            if (flag[1].matches("\".*\"|'.*'")) {
-                warnings.add(flag[0] + ": the quotes are part of the value");
-            } else if (FlagsLine.looksUnsplit(flag[1])) {
-                warnings.add(flag[0] + ": the value includes what looks like a comment or another flag: '"
-                        + withoutPassword(flag[1]) + "'");
+            String[] nameAndValue = argument.split("=", 2);
+            if (nameAndValue[1].matches("\".*\"|'.*'")) {
+                warnings.add(nameAndValue[0] + ": the quotes are part of the value");
+            } else if (FlagsLine.hasEmbeddedFlagOrComment(nameAndValue[1])) {
+                warnings.add(nameAndValue[0] + ": the value includes what looks like a comment or another flag: '"
+                        + stripCredentials(nameAndValue[1]) + "'");
             }
         }
-        warnings.addAll(clusterFlags.warnings(cluster));
+        warnings.addAll(clusterFlags.collectWarnings(cluster));
         if (values.get(Flag.BACKUP_PATH).isEmpty()
-                && (values.isGiven(Flag.BACKUP_INTERVAL) || values.isGiven(Flag.BACKUP_KEEP))) {
+                && (values.isSet(Flag.BACKUP_INTERVAL) || values.isSet(Flag.BACKUP_KEEP))) {
             warnings.add("this node takes no backups, because " + Flag.BACKUP_PATH + " is not set");
         }
-        if (AllowedOrigins.looksMistaken(values.get(Flag.WEB_CORS_ORIGIN))) {
+        if (AllowedOrigins.isSuspiciousPattern(values.get(Flag.WEB_CORS_ORIGIN))) {
             warnings.add(Flag.WEB_CORS_ORIGIN + " is a regular expression for the scheme, host and port of a page, so '"
-                    + values.get(Flag.WEB_CORS_ORIGIN) + "' may not match your pages; " + ORIGINS);
+                    + values.get(Flag.WEB_CORS_ORIGIN) + "' may not match your pages; " + ORIGIN_SYNTAX_HINT);
         }
         return List.copyOf(warnings);
     }
 
-    private NodeConfig.Web web() {
-        ExternalUrl externalUrl = externalUrl();
-        String routePrefix = routePrefix(externalUrl);
+    private NodeConfig.Web readWebConfig() {
+        ExternalUrl externalUrl = readExternalUrl();
+        String routePrefix = readRoutePrefix(externalUrl);
         return new NodeConfig.Web(
                 values.getAll(Flag.WEB_LISTEN_ADDRESS).stream()
-                        .map(text -> values.address(Flag.WEB_LISTEN_ADDRESS, text))
+                        .map(text -> values.parseAddress(Flag.WEB_LISTEN_ADDRESS, text))
                         .toList(),
-                bool(Flag.WEB_SYSTEMD_SOCKET),
-                optionalPath(Flag.WEB_CONFIG_FILE),
-                bool(Flag.WEB_PUBLIC_HEALTH),
-                trustedProxies(),
-                corsOrigins(),
+                readBoolean(Flag.WEB_SYSTEMD_SOCKET),
+                readOptionalPath(Flag.WEB_CONFIG_FILE),
+                readBoolean(Flag.WEB_PUBLIC_HEALTH),
+                readTrustedProxies(),
+                readCorsOrigins(),
                 externalUrl.base(),
-                prometheusUrl(),
-                telemetryPath(routePrefix),
+                readPrometheusUrl(),
+                readTelemetryPath(routePrefix),
                 routePrefix,
-                bool(Flag.WEB_ENABLE_LIFECYCLE),
-                bool(Flag.WEB_ENABLE_ADMIN_API));
+                readBoolean(Flag.WEB_ENABLE_LIFECYCLE),
+                readBoolean(Flag.WEB_ENABLE_ADMIN_API));
     }
 
     /**
      * Returns {@code --web.route-prefix}, which defaults to the external URL's path as in the Pushgateway. A non-empty
      * prefix has a leading slash and no trailing slash.
      */
-    private String routePrefix(ExternalUrl externalUrl) {
+    private String readRoutePrefix(ExternalUrl externalUrl) {
         String prefix = values.get(Flag.WEB_ROUTE_PREFIX);
         if (prefix.isEmpty()) {
             prefix = externalUrl.path();
@@ -224,14 +224,14 @@ public final class NodeConfigReader {
     }
 
     /** Removes the credentials from a URL, because the URL is exposed in the web UI, in logs and to other members. */
-    private static String withoutPassword(String url) {
+    private static String stripCredentials(String url) {
         return url.replaceFirst("//[^/]*@", "//");
     }
 
-    private ExternalUrl externalUrl() {
-        String text = withoutPassword(values.get(Flag.WEB_EXTERNAL_URL));
+    private ExternalUrl readExternalUrl() {
+        String text = stripCredentials(values.get(Flag.WEB_EXTERNAL_URL));
         return ExternalUrl.parse(text).orElseGet(() -> {
-            problems.add(Flag.WEB_EXTERNAL_URL, "expected " + URL_FORMS + ", got '" + text + "'");
+            errors.add(Flag.WEB_EXTERNAL_URL, "expected " + URL_SYNTAX_HINT + ", got '" + text + "'");
             return ExternalUrl.NONE;
         });
     }
@@ -240,10 +240,10 @@ public final class NodeConfigReader {
      * Reads {@code --web.telemetry-path}. As in the Pushgateway, the path is appended to the route prefix, so a leading
      * slash is required only if the prefix is empty.
      */
-    private String telemetryPath(String routePrefix) {
+    private String readTelemetryPath(String routePrefix) {
         String path = values.get(Flag.WEB_TELEMETRY_PATH);
         if (!(routePrefix + path).startsWith("/")) {
-            problems.add(Flag.WEB_TELEMETRY_PATH, "expected a path that begins with '/', got '" + path + "'");
+            errors.add(Flag.WEB_TELEMETRY_PATH, "expected a path that begins with '/', got '" + path + "'");
         }
         return path.replaceFirst("^/*", "/");
     }
@@ -251,20 +251,20 @@ public final class NodeConfigReader {
     /**
      * Reads and normalizes {@code --persistence.interval}. The value is only displayed, so its range is not checked.
      */
-    private String persistenceInterval() {
+    private String readPersistenceInterval() {
         String text = values.get(Flag.PERSISTENCE_INTERVAL);
-        Optional<String> shown = Quantities.duration(text.replaceFirst("^[+-]", ""))
-                .map(length -> (text.startsWith("-") && !length.isZero() ? "-" : "") + Quantities.text(length));
-        return valid(Flag.PERSISTENCE_INTERVAL, "a duration such as 500ms, 15s or 1m30s", shown, text);
+        Optional<String> normalized = Quantities.parseDuration(text.replaceFirst("^[+-]", ""))
+                .map(duration -> (text.startsWith("-") && !duration.isZero() ? "-" : "") + Quantities.formatGoDuration(duration));
+        return valueOrRecordError(Flag.PERSISTENCE_INTERVAL, "a duration such as 500ms, 15s or 1m30s", normalized, text);
     }
 
-    private List<AddressRange> trustedProxies() {
+    private List<AddressRange> readTrustedProxies() {
         List<AddressRange> ranges = new ArrayList<>();
         for (String text : values.get(Flag.WEB_TRUSTED_PROXIES).split("[,\\s]+", -1)) {
             Optional<AddressRange> range = AddressRange.parse(text);
             range.ifPresent(ranges::add);
             if (range.isEmpty() && !text.isEmpty()) {
-                problems.add(
+                errors.add(
                         Flag.WEB_TRUSTED_PROXIES,
                         "expected an IP address or a network, such as 10.0.0.5 or 10.1.0.0/16, got '" + text + "'");
             }
@@ -272,167 +272,167 @@ public final class NodeConfigReader {
         return List.copyOf(ranges);
     }
 
-    private Optional<AllowedOrigins> corsOrigins() {
+    private Optional<AllowedOrigins> readCorsOrigins() {
         String text = values.get(Flag.WEB_CORS_ORIGIN);
         try {
             return text.isEmpty() ? Optional.empty() : Optional.of(AllowedOrigins.parse(text));
         } catch (PatternSyntaxException e) {
-            problems.add(
+            errors.add(
                     Flag.WEB_CORS_ORIGIN,
-                    "'" + text + "' is not a valid RE2 regular expression: " + e.getDescription() + "; " + ORIGINS);
+                    "'" + text + "' is not a valid RE2 regular expression: " + e.getDescription() + "; " + ORIGIN_SYNTAX_HINT);
             return Optional.empty();
         }
     }
 
-    private Optional<String> prometheusUrl() {
+    private Optional<String> readPrometheusUrl() {
         String text = values.get(Flag.WEB_PROMETHEUS_URL);
         if (!text.isEmpty() && !text.matches("https?://[^/@?#\\s]+(/[^?#\\s]*)?")) {
-            problems.add(
+            errors.add(
                     Flag.WEB_PROMETHEUS_URL,
                     "expected a URL such as 'https://prometheus.example.org', without a password or a query");
         }
         return Optional.of(text.replaceFirst("/$", "")).filter(url -> !url.isEmpty());
     }
 
-    private Path storage() {
+    private Path readStoragePath() {
         if (values.get(Flag.STORAGE_PATH).isBlank()) {
-            problems.add(Flag.STORAGE_PATH, "expected a directory, got nothing; is a variable unset?");
+            errors.add(Flag.STORAGE_PATH, "expected a directory, got nothing; is a variable unset?");
         }
-        return path(Flag.STORAGE_PATH);
+        return readPath(Flag.STORAGE_PATH);
     }
 
-    private Optional<NodeConfig.Backups> backups() {
-        Duration interval = within(
+    private Optional<NodeConfig.Backups> readBackupConfig() {
+        Duration interval = validateRange(
                 Duration.ofSeconds(1),
                 Duration.ofDays(365),
                 Flag.BACKUP_INTERVAL,
                 "a duration such as 30m, 6h or 1d, from 1s to 365d",
-                Quantities.duration(values.get(Flag.BACKUP_INTERVAL)));
-        int keep = (int) number(Flag.BACKUP_KEEP, 1, 10_000);
-        return optionalPath(Flag.BACKUP_PATH).map(directory -> new NodeConfig.Backups(directory, interval, keep));
+                Quantities.parseDuration(values.get(Flag.BACKUP_INTERVAL)));
+        int keepCount = (int) readLong(Flag.BACKUP_KEEP, 1, 10_000);
+        return readOptionalPath(Flag.BACKUP_PATH).map(directory -> new NodeConfig.Backups(directory, interval, keepCount));
     }
 
-    private NodeConfig.Cluster cluster(Path storage) {
-        Optional<NodeConfig.TlsFiles> tls = memberTls();
-        Optional<NodeConfig.TlsFiles> adminTls = adminTls();
+    private NodeConfig.Cluster readClusterConfig(Path storage) {
+        Optional<NodeConfig.TlsFiles> tls = readClusterTls();
+        Optional<NodeConfig.TlsFiles> adminTls = readAdminTls();
         if (tls.isEmpty() && adminTls.isPresent()) {
-            problems.add(
+            errors.add(
                     Flag.ADMIN_TLS_CERT_FILE,
                     "the other members use this port, too, so it needs --cluster.tls-cert-file, -key-file and -ca-file");
         }
-        return clusterFlags.read(storage, bool(Flag.CLUSTER_AUTO_JOIN), tls, adminTls.or(() -> tls));
+        return clusterFlags.read(storage, readBoolean(Flag.CLUSTER_AUTO_JOIN), tls, adminTls.or(() -> tls));
     }
 
-    private Optional<NodeConfig.TlsFiles> adminTls() {
-        return tlsFiles(Flag.ADMIN_TLS_CERT_FILE, Flag.ADMIN_TLS_KEY_FILE, Flag.ADMIN_TLS_CA_FILE);
+    private Optional<NodeConfig.TlsFiles> readAdminTls() {
+        return readTlsFiles(Flag.ADMIN_TLS_CERT_FILE, Flag.ADMIN_TLS_KEY_FILE, Flag.ADMIN_TLS_CA_FILE);
     }
 
-    private Optional<NodeConfig.TlsFiles> memberTls() {
-        if (!values.isGiven(Flag.CLUSTER_TLS_DIR)) {
-            return tlsFiles(Flag.CLUSTER_TLS_CERT_FILE, Flag.CLUSTER_TLS_KEY_FILE, Flag.CLUSTER_TLS_CA_FILE);
+    private Optional<NodeConfig.TlsFiles> readClusterTls() {
+        if (!values.isSet(Flag.CLUSTER_TLS_DIR)) {
+            return readTlsFiles(Flag.CLUSTER_TLS_CERT_FILE, Flag.CLUSTER_TLS_KEY_FILE, Flag.CLUSTER_TLS_CA_FILE);
         }
         if (values.get(Flag.CLUSTER_TLS_DIR).isBlank()) {
-            problems.add(Flag.CLUSTER_TLS_DIR, "expected a directory, got nothing; is a variable unset?");
+            errors.add(Flag.CLUSTER_TLS_DIR, "expected a directory, got nothing; is a variable unset?");
         }
-        PemFiles directory = PemFiles.in(path(Flag.CLUSTER_TLS_DIR));
+        PemFiles directory = PemFiles.inDirectory(readPath(Flag.CLUSTER_TLS_DIR));
         return Optional.of(new NodeConfig.TlsFiles(
-                optionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(directory.certificate()),
-                optionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(directory.key()),
-                optionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(directory.caCerts())));
+                readOptionalPath(Flag.CLUSTER_TLS_CERT_FILE).orElse(directory.certificate()),
+                readOptionalPath(Flag.CLUSTER_TLS_KEY_FILE).orElse(directory.key()),
+                readOptionalPath(Flag.CLUSTER_TLS_CA_FILE).orElse(directory.caCerts())));
     }
 
     /**
      * Reads the certificate, key and CA flags, which must be set together. Returns empty if none is set. An empty
      * value, for example from an unset shell variable, is an error.
      */
-    private Optional<NodeConfig.TlsFiles> tlsFiles(Flag certificate, Flag key, Flag caCerts) {
+    private Optional<NodeConfig.TlsFiles> readTlsFiles(Flag certificate, Flag key, Flag caCerts) {
         List<Flag> flags = List.of(certificate, key, caCerts);
-        if (flags.stream().noneMatch(values::isGiven)) {
+        if (flags.stream().noneMatch(values::isSet)) {
             return Optional.empty();
         }
         flags.stream()
                 .filter(flag -> values.get(flag).isEmpty())
-                .forEach(flag -> problems.add(flag, "also required: TLS between nodes needs all three files"));
-        return Optional.of(new NodeConfig.TlsFiles(path(certificate), path(key), path(caCerts)));
+                .forEach(flag -> errors.add(flag, "also required: TLS between nodes needs all three files"));
+        return Optional.of(new NodeConfig.TlsFiles(readPath(certificate), readPath(key), readPath(caCerts)));
     }
 
-    private Optional<Path> optionalPath(Flag flag) {
-        return Optional.of(path(flag)).filter(path -> !path.toString().isEmpty());
+    private Optional<Path> readOptionalPath(Flag flag) {
+        return Optional.of(readPath(flag)).filter(path -> !path.toString().isEmpty());
     }
 
-    private Path path(Flag flag) {
+    private Path readPath(Flag flag) {
         String text = values.get(flag);
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            problems.add(flag, "not a path: '" + text + "': " + e.getReason());
+            errors.add(flag, "not a path: '" + text + "': " + e.getReason());
             return Path.of(".");
         }
     }
 
-    private boolean bool(Flag flag) {
+    private boolean readBoolean(Flag flag) {
         String text = values.get(flag).toLowerCase(Locale.ROOT);
-        boolean isOn = ON.contains(text);
-        return valid(flag, "true or false", isOn || OFF.contains(text) ? Optional.of(isOn) : Optional.empty(), false);
+        boolean isTrue = TRUE_VALUES.contains(text);
+        return valueOrRecordError(flag, "true or false", isTrue || FALSE_VALUES.contains(text) ? Optional.of(isTrue) : Optional.empty(), false);
     }
 
-    private Duration duration(Flag flag, Duration min, Duration max) {
+    private Duration readDuration(Flag flag, Duration min, Duration max) {
         String range = min.toMillis() + "ms to " + max.toSeconds() + "s";
-        Optional<Duration> value = Quantities.duration(values.get(flag));
-        return within(min, max, flag, "a duration such as 500ms, 15s or 1m30s, from " + range, value);
+        Optional<Duration> value = Quantities.parseDuration(values.get(flag));
+        return validateRange(min, max, flag, "a duration such as 500ms, 15s or 1m30s, from " + range, value);
     }
 
-    private long bytes(Flag flag, long min, long max) {
-        String range = ByteCount.text(min) + " to " + ByteCount.text(max);
-        Optional<Long> value = Quantities.bytes(values.get(flag));
-        return within(min, max, flag, "a size such as 512KiB or 8MiB, from " + range, value);
+    private long readByteSize(Flag flag, long min, long max) {
+        String range = ByteCount.format(min) + " to " + ByteCount.format(max);
+        Optional<Long> value = Quantities.parseBytes(values.get(flag));
+        return validateRange(min, max, flag, "a size such as 512KiB or 8MiB, from " + range, value);
     }
 
-    private long number(Flag flag, long min, long max) {
+    private long readLong(Flag flag, long min, long max) {
         String text = values.get(flag);
         Optional<Long> value = text.matches("\\d{1,18}") ? Optional.of(Long.valueOf(text)) : Optional.empty();
-        return within(min, max, flag, "a number from " + min + " to " + max, value);
+        return validateRange(min, max, flag, "a number from " + min + " to " + max, value);
     }
 
-    private long limit(Flag flag) {
-        long number = number(flag, 0, 1_000_000_000_000L);
+    private long readLimit(Flag flag) {
+        long number = readLong(flag, 0, 1_000_000_000_000L);
         return number == 0 ? NodeConfig.Limits.NONE : number;
     }
 
-    private <E extends Enum<E>> E choice(Flag flag, E[] choices) {
-        List<String> words = Arrays.stream(choices)
+    private <E extends Enum<E>> E readEnum(Flag flag, E[] choices) {
+        List<String> names = Arrays.stream(choices)
                 .map(each -> each.name().toLowerCase(Locale.ROOT))
                 .toList();
-        int at = words.indexOf(values.get(flag).toLowerCase(Locale.ROOT));
-        Optional<E> choice = at < 0 ? Optional.empty() : Optional.of(choices[at]);
-        return valid(flag, "one of " + String.join(", ", words), choice, choices[0]);
+        int index = names.indexOf(values.get(flag).toLowerCase(Locale.ROOT));
+        Optional<E> choice = index < 0 ? Optional.empty() : Optional.of(choices[index]);
+        return valueOrRecordError(flag, "one of " + String.join(", ", names), choice, choices[0]);
     }
 
-    private <T extends Comparable<T>> T within(T min, T max, Flag flag, String expected, Optional<T> value) {
-        return valid(flag, expected, value.filter(any -> any.compareTo(min) >= 0 && any.compareTo(max) <= 0), min);
+    private <T extends Comparable<T>> T validateRange(T min, T max, Flag flag, String expected, Optional<T> value) {
+        return valueOrRecordError(flag, expected, value.filter(parsed -> parsed.compareTo(min) >= 0 && parsed.compareTo(max) <= 0), min);
     }
 
     /**
      * Returns the parsed flag value if present. Otherwise records an error that quotes the raw value, and returns the
      * fallback.
      */
-    private <T> T valid(Flag flag, String expected, Optional<T> value, T otherwise) {
+    private <T> T valueOrRecordError(Flag flag, String expected, Optional<T> value, T fallback) {
         if (value.isEmpty()) {
-            problems.add(flag, "expected " + expected + ", got '" + values.get(flag) + "'");
+            errors.add(flag, "expected " + expected + ", got '" + values.get(flag) + "'");
         }
-        return value.orElse(otherwise);
+        return value.orElse(fallback);
     }
 
-    private NodeConfig.Push push() {
-        int bodyBytesMax = (int) bytes(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20);
+    private NodeConfig.Push readPushConfig() {
+        int bodyBytesMax = (int) readByteSize(Flag.PUSH_MAX_BODY_SIZE, 1 << 10, 256L << 20);
         return new NodeConfig.Push(
-                !bool(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
-                bool(Flag.PUSH_ENABLE_UTF8_NAMES),
-                bool(Flag.PUSH_DROP_TIMESTAMPS),
+                !readBoolean(Flag.PUSH_DISABLE_CONSISTENCY_CHECK),
+                readBoolean(Flag.PUSH_ENABLE_UTF8_NAMES),
+                readBoolean(Flag.PUSH_DROP_TIMESTAMPS),
                 bodyBytesMax,
                 // Ratis keeps a buffer of this size even while idle. The default relies on compression, but an
                 // explicitly configured body size must fit uncompressed.
-                values.isGiven(Flag.PUSH_MAX_BODY_SIZE) ? 2 * bodyBytesMax : DEFAULT_COMMAND_BYTES,
-                duration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5)));
+                values.isSet(Flag.PUSH_MAX_BODY_SIZE) ? 2 * bodyBytesMax : DEFAULT_COMMAND_BYTES,
+                readDuration(Flag.PUSH_TIMEOUT, Duration.ofMillis(100), Duration.ofMinutes(5)));
     }
 }

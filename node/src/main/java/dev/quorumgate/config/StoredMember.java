@@ -15,15 +15,15 @@ import java.util.Optional;
 record StoredMember(String name, Optional<String> host) {
 
     /** Reads the stored member without locking the data directory. Returns empty if the directory has no data. */
-    static Optional<StoredMember> in(Path storage) {
-        return DataDirectory.identityIn(storage)
-                .map(identity -> new StoredMember(identity.node(), host(storage, identity)));
+    static Optional<StoredMember> readFrom(Path storage) {
+        return DataDirectory.peekIdentity(storage)
+                .map(identity -> new StoredMember(identity.node(), readHost(storage, identity)));
     }
 
-    private static Optional<String> host(Path storage, DataDirectory.Identity identity) {
+    private static Optional<String> readHost(Path storage, DataDirectory.Identity identity) {
         try {
             return StoredConfiguration.read(storage, identity.clusterId()).stream()
-                    .flatMap(members -> members.all().stream())
+                    .flatMap(members -> members.allMembers().stream())
                     .filter(member -> member.id().equals(identity.id()))
                     .map(Member::host)
                     .filter(host -> !Member.isLoopback(host))

@@ -13,20 +13,20 @@ final class UnsupportedFlags {
      *
      * @param name the flag name without the leading dashes
      */
-    static Optional<String> advice(String name, String value) {
+    static Optional<String> findMigrationAdvice(String name, String value) {
         return switch (name) {
-            case "metric.timetolive" -> Optional.of(expiryRule(value));
+            case "metric.timetolive" -> Optional.of(suggestExpiryRule(value));
             case "web.local-assets" -> Optional.of("the web UI is built in; remove the flag");
             default -> Optional.empty();
         };
     }
 
-    private static String expiryRule(String timeToLive) {
-        Optional<Duration> time = Quantities.duration(timeToLive);
-        if (time.filter(Duration::isZero).isPresent()) {
+    private static String suggestExpiryRule(String timeToLive) {
+        Optional<Duration> ttl = Quantities.parseDuration(timeToLive);
+        if (ttl.filter(Duration::isZero).isPresent()) {
             return "groups do not expire unless a rule sets expire_after; remove the flag";
         }
-        return "a rule replaces this flag: {match: '{}', expire_after: " + (time.isPresent() ? timeToLive : "TIME")
+        return "a rule replaces this flag: {match: '{}', expire_after: " + (ttl.isPresent() ? timeToLive : "TIME")
                 + ", keep_push_time: 0s}. Remove the flag, and start the node."
                 + " Then add the rule to the 'rules:' list with: quorumgate rules edit";
     }

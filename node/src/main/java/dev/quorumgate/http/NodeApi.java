@@ -69,7 +69,7 @@ public final class NodeApi {
      * The path suffixes of the routes that address a group. {@code GroupingKeyPath} parses the remainder, which may
      * have any number of labels, and invalid UTF-8.
      */
-    private static final List<String> GROUPING_KEYS = List.of("/job/*", "/job@base64/*");
+    private static final List<String> GROUPING_KEY_PATHS = List.of("/job/*", "/job@base64/*");
 
     private final NodeServices node;
     private final NodeConfig.Web web;
@@ -77,7 +77,7 @@ public final class NodeApi {
     private final ServerLimits limits;
     private final PushSettings settings;
     private final LinearizableReads reads;
-    private final RequestAuthenticator admission;
+    private final RequestAuthenticator authenticator;
     private final MembershipHeaders membership;
 
     /**
@@ -94,9 +94,9 @@ public final class NodeApi {
         this.reads = new LinearizableReads(
                 node.reader(),
                 node.readMemory(),
-                new ResponseLimiter(ServerLimits.API_READS_MAX, ResponseLimiter.SLOW_AFTER, "query API responses"));
+                new ResponseLimiter(ServerLimits.API_READS_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "query API responses"));
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
-        this.admission = new RequestAuthenticator(webConfig::state, node.metrics());
+        this.authenticator = new RequestAuthenticator(webConfig::state, node.metrics());
     }
 
     /**
@@ -115,158 +115,158 @@ public final class NodeApi {
      */
     public OtlpGrpcServer serveOtlp(ListenAddress address, HttpServer http) throws IOException {
         return new OtlpGrpcServer(
-                address, new OtlpReceiver(node.pushes()), admission, membership, webConfig, web, limits, http);
+                address, new OtlpReceiver(node.pushes()), authenticator, membership, webConfig, web, limits, http);
     }
 
     /** Starts a server for the push routes that is reachable only from within this process. */
     public InProcessServer servePushesInProcess() throws GeneralSecurityException {
-        return new InProcessServer(this::registerPushes, web, webConfig, limits);
+        return new InProcessServer(this::registerWriteApi, web, webConfig, limits);
     }
 
     /** Registers the API with Javalin. */
     public void register(JavalinConfig config) {
-        registerPushes(config);
-        apiV1(config.routes);
-        apiV2(config.routes);
-        quit(config.routes);
-        scrapes(config.routes);
-        health(config.routes);
-        pages(config.routes);
+        registerWriteApi(config);
+        registerApiV1Routes(config.routes);
+        registerApiV2Routes(config.routes);
+        registerQuitRoutes(config.routes);
+        registerScrapeRoutes(config.routes);
+        registerHealthRoutes(config.routes);
+        registerWebUiRoutes(config.routes);
     }
 
-    private void registerPushes(JavalinConfig config) {
+    private void registerWriteApi(JavalinConfig config) {
         Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
-        aroundEachRequest(config, cors);
-        errors(config, cors);
-        pushes(config.routes);
-        otlp(config.routes);
+        registerRequestFilters(config, cors);
+        registerErrorHandlers(config, cors);
+        registerPushRoutes(config.routes);
+        registerOtlpRoutes(config.routes);
     }
 
-    private void aroundEachRequest(JavalinConfig config, Cors cors) {
+    private void registerRequestFilters(JavalinConfig config, Cors cors) {
         CsrfCheck csrf = new CsrfCheck(web);
-        AuthHandler auth = new AuthHandler(admission, web, limits.bodies());
-        config.jetty.modifyServer(server -> server.insertHandler(new PushQueueHandler(limits, auth::decideEarly)));
+        AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies());
+        config.jetty.modifyServer(server -> server.insertHandler(new PushQueueHandler(limits, auth::authenticateBeforeRouting)));
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }
-        config.events.serverStopped(admission::close);
-        config.events.handlerAdded(cors::add);
+        config.events.serverStopped(authenticator::close);
+        config.events.handlerAdded(cors::onRouteAdded);
 
-        config.routes.before(RequestFailureHandler::rememberContext);
+        config.routes.before(RequestFailureHandler::storeContext);
         config.routes.before(RequestBodies::closeIfLengthIsAmbiguous);
-        config.routes.before(cors::answerPreflight);
+        config.routes.before(cors::handlePreflight);
         config.routes.before(cors::addHeaders);
         config.routes.before(auth);
-        config.routes.before(membership::refuseIfSingle);
-        config.routes.before(PushQueueHandler::refuseDeletionWithoutTurn);
-        config.routes.beforeMatched(ctx -> RouteGuard.check(ctx, node.reader(), csrf, cors));
-        config.routes.afterMatched(ctx -> HandlerLabel.count(ctx, node.metrics()));
+        config.routes.before(membership::enforceExpectedMembership);
+        config.routes.before(PushQueueHandler::rejectDeleteIfQueueFull);
+        config.routes.beforeMatched(ctx -> RouteGuard.enforce(ctx, node.reader(), csrf, cors));
+        config.routes.afterMatched(ctx -> HandlerLabel.countRequest(ctx, node.metrics()));
         config.routes.after(PushQueueHandler::closeTicket);
-        config.routes.after(limits.bodies()::discardIfRefused);
+        config.routes.after(limits.bodies()::discardIfRejected);
     }
 
-    private static void errors(JavalinConfig config, Cors cors) {
+    private static void registerErrorHandlers(JavalinConfig config, Cors cors) {
         UnmatchedRequests unmatched = new UnmatchedRequests();
-        config.events.handlerAdded(unmatched::add);
+        config.events.handlerAdded(unmatched::registerRoute);
 
         config.routes.exception(RequestException.class, ErrorResponses::send);
         config.routes.exception(
                 InvalidParameterException.class, (e, ctx) -> ErrorResponses.send(RequestException.of(e), ctx));
-        config.routes.exception(MethodNotAllowedResponse.class, unmatched::methodNotAllowed);
-        config.routes.exception(EndpointNotFound.class, (e, ctx) -> unmatched.notFound(ctx));
+        config.routes.exception(MethodNotAllowedResponse.class, unmatched::handleMethodNotAllowed);
+        config.routes.exception(EndpointNotFound.class, (e, ctx) -> unmatched.handleNotFound(ctx));
         config.routes.exception(Exception.class, (e, ctx) -> {
-            RequestFailureHandler.end(e, ctx);
+            RequestFailureHandler.handle(e, ctx);
             cors.addHeaders(ctx); // a failure clears the headers
         });
-        config.router.javaLangErrorHandler(RequestFailureHandler::end);
+        config.router.javaLangErrorHandler(RequestFailureHandler::handle);
     }
 
-    private void pushes(RoutesConfig routes) {
+    private void registerPushRoutes(RoutesConfig routes) {
         PushHandler push = new PushHandler(node.pushes(), limits.bodies(), node.metrics());
-        DeleteHandler delete = new DeleteHandler(settings.names(), node.deletions());
+        DeleteHandler delete = new DeleteHandler(settings.nameRules(), node.deletions());
 
-        for (String key : GROUPING_KEYS) {
-            routes.put("/metrics" + key, push::put, HandlerLabel.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
-            routes.post("/metrics" + key, push::post, HandlerLabel.as("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
-            routes.delete("/metrics" + key, delete::delete, HandlerLabel.as("delete"), SAME_SITE);
+        for (String keyPath : GROUPING_KEY_PATHS) {
+            routes.put("/metrics" + keyPath, push::put, HandlerLabel.of("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
+            routes.post("/metrics" + keyPath, push::post, HandlerLabel.of("push"), SAME_SITE_IF_AUTHENTICATED, CORS);
+            routes.delete("/metrics" + keyPath, delete::deleteGroup, HandlerLabel.of("delete"), SAME_SITE);
         }
         PingHandler ping = new PingHandler(node.pushes(), limits.bodies());
-        for (String key : GROUPING_KEYS) {
-            routes.get("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
-            routes.post("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
-            routes.put("/ping" + key, ping, HandlerLabel.as("ping"), SAME_SITE);
+        for (String keyPath : GROUPING_KEY_PATHS) {
+            routes.get("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
+            routes.post("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
+            routes.put("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
         }
-        if (web.adminApi()) {
-            routes.put("/api/v1/admin/wipe", delete::wipe, HandlerLabel.as("wipe"), SAME_SITE);
+        if (web.adminApiEnabled()) {
+            routes.put("/api/v1/admin/wipe", delete::wipe, HandlerLabel.of("wipe"), SAME_SITE);
         }
     }
 
-    private void otlp(RoutesConfig routes) {
+    private void registerOtlpRoutes(RoutesConfig routes) {
         OtlpRoutes otlp = new OtlpRoutes(new OtlpReceiver(node.pushes()), limits.bodies());
-        for (String base : OtlpResponse.BASES) {
-            routes.post(base + "metrics", otlp::metrics, HandlerLabel.as("otlp"), SAME_SITE, CORS);
-            routes.post(base + "traces", OtlpRoutes.refusing("traces"), HandlerLabel.as("otlp/traces"));
-            routes.post(base + "logs", OtlpRoutes.refusing("logs"), HandlerLabel.as("otlp/logs"));
+        for (String base : OtlpResponse.BASE_PATHS) {
+            routes.post(base + "metrics", otlp::handleMetricsExport, HandlerLabel.of("otlp"), SAME_SITE, CORS);
+            routes.post(base + "traces", OtlpRoutes.unsupportedSignalHandler("traces"), HandlerLabel.of("otlp/traces"));
+            routes.post(base + "logs", OtlpRoutes.unsupportedSignalHandler("logs"), HandlerLabel.of("otlp/logs"));
         }
     }
 
-    private void apiV1(RoutesConfig routes) {
+    private void registerApiV1Routes(RoutesConfig routes) {
         ApiV1Routes api = new ApiV1Routes(reads, node.info());
 
-        routes.get("/api/v1/metrics", api::metrics, HandlerLabel.as("api/v1/metrics"));
-        routes.get("/api/v1/status", api::status, HandlerLabel.as("api/v1/status"), ADMIN);
-        routes.options("/api/v1/status", api::options, HandlerLabel.as("api/v1/options"), ADMIN);
-        routes.options("/api/v1/*", api::options, HandlerLabel.as("api/v1/options"));
+        routes.get("/api/v1/metrics", api::serveMetrics, HandlerLabel.of("api/v1/metrics"));
+        routes.get("/api/v1/status", api::serveStatus, HandlerLabel.of("api/v1/status"), ADMIN);
+        routes.options("/api/v1/status", api::handlePreflight, HandlerLabel.of("api/v1/options"), ADMIN);
+        routes.options("/api/v1/*", api::handlePreflight, HandlerLabel.of("api/v1/options"));
     }
 
     /** Registers the {@code /api/v2} routes. A test checks that they match {@code openapi.json}. */
-    private void apiV2(RoutesConfig routes) {
+    private void registerApiV2Routes(RoutesConfig routes) {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
-        GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.names());
-        SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.names());
-        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().survey(), node.deletions(), node.reader());
+        GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.nameRules());
+        SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.nameRules());
+        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().pollMembers(), node.deletions(), node.reader());
         TrashRoutesV2 trash = new TrashRoutesV2(reads, node.deletions());
-        NodeRoutesV2 self = new NodeRoutesV2(
+        NodeRoutesV2 nodeRoutes = new NodeRoutesV2(
                 node.nodeName(),
                 node.info(),
-                node.cluster().initial(),
+                node.cluster().initialMembers(),
                 node.cluster().status(),
                 node.readiness(),
                 node.reader());
 
-        routes.post("/api/v2/push", push, HandlerLabel.as("api/v2/push"), SAME_SITE, CORS);
-        routes.get("/api/v2/groups", groups::list, HandlerLabel.as("api/v2/groups"));
-        routes.delete("/api/v2/groups", groups::deleteMatching, HandlerLabel.as("api/v2/groups"), SAME_SITE);
-        for (String key : GROUPING_KEYS) {
-            routes.get("/api/v2/groups" + key, groups::one, HandlerLabel.as("api/v2/group"));
-            routes.delete("/api/v2/groups" + key, groups::deleteOne, HandlerLabel.as("api/v2/group"), SAME_SITE);
-            routes.delete("/api/v2/series" + key, series::delete, HandlerLabel.as("api/v2/series"), SAME_SITE);
+        routes.post("/api/v2/push", push, HandlerLabel.of("api/v2/push"), SAME_SITE, CORS);
+        routes.get("/api/v2/groups", groups::listGroups, HandlerLabel.of("api/v2/groups"));
+        routes.delete("/api/v2/groups", groups::deleteMatchingGroups, HandlerLabel.of("api/v2/groups"), SAME_SITE);
+        for (String keyPath : GROUPING_KEY_PATHS) {
+            routes.get("/api/v2/groups" + keyPath, groups::serveGroup, HandlerLabel.of("api/v2/group"));
+            routes.delete("/api/v2/groups" + keyPath, groups::deleteGroup, HandlerLabel.of("api/v2/group"), SAME_SITE);
+            routes.delete("/api/v2/series" + keyPath, series::deleteSeries, HandlerLabel.of("api/v2/series"), SAME_SITE);
         }
-        routes.get("/api/v2/jobs", jobs::jobs, HandlerLabel.as("api/v2/jobs"));
-        routes.post("/api/v2/jobs/retire", jobs::retire, HandlerLabel.as("api/v2/retire"), SAME_SITE);
-        routes.get("/api/v2/refused-pushes", jobs::refusedPushes, HandlerLabel.as("api/v2/refused-pushes"));
-        routes.get("/api/v2/trash", trash::list, HandlerLabel.as("api/v2/trash"));
-        routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.as("api/v2/restore"), SAME_SITE);
-        routes.get("/api/v2/cluster", self::cluster, HandlerLabel.as("api/v2/cluster"), ADMIN);
-        routes.get("/api/v2/status", self::status, HandlerLabel.as("api/v2/status"), ADMIN);
+        routes.get("/api/v2/jobs", jobs::listJobs, HandlerLabel.of("api/v2/jobs"));
+        routes.post("/api/v2/jobs/retire", jobs::retire, HandlerLabel.of("api/v2/retire"), SAME_SITE);
+        routes.get("/api/v2/refused-pushes", jobs::listRefusedPushes, HandlerLabel.of("api/v2/refused-pushes"));
+        routes.get("/api/v2/trash", trash::listDeletions, HandlerLabel.of("api/v2/trash"));
+        routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.of("api/v2/restore"), SAME_SITE);
+        routes.get("/api/v2/cluster", nodeRoutes::serveClusterStatus, HandlerLabel.of("api/v2/cluster"), ADMIN);
+        routes.get("/api/v2/status", nodeRoutes::serveNodeStatus, HandlerLabel.of("api/v2/status"), ADMIN);
         routes.get(
-                "/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.as("api/v2/openapi"));
+                "/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.of("api/v2/openapi"));
     }
 
-    private void quit(RoutesConfig routes) {
-        QuitRoutes quit = new QuitRoutes(web.lifecycle(), node.quit());
+    private void registerQuitRoutes(RoutesConfig routes) {
+        QuitRoutes quit = new QuitRoutes(web.lifecycleEnabled(), node.quit());
 
-        routes.put("/-/quit", quit::stop, HandlerLabel.as("quit"), ADMIN, SAME_SITE);
-        routes.post("/-/quit", quit::stop, HandlerLabel.as("quit"), ADMIN, SAME_SITE);
+        routes.put("/-/quit", quit::handleQuit, HandlerLabel.of("quit"), ADMIN, SAME_SITE);
+        routes.post("/-/quit", quit::handleQuit, HandlerLabel.of("quit"), ADMIN, SAME_SITE);
         if (web.routePrefix().isEmpty()) {
-            routes.get("/-/quit", quit::hint, HandlerLabel.as("quit"), ADMIN);
+            routes.get("/-/quit", quit::sendMethodNotAllowed, HandlerLabel.of("quit"), ADMIN);
         } else {
             // As in the Pushgateway, the GET route ignores the route prefix.
-            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::hint, HandlerLabel.as("quit"));
+            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::sendMethodNotAllowed, HandlerLabel.of("quit"));
         }
     }
 
-    private void scrapes(RoutesConfig routes) {
+    private void registerScrapeRoutes(RoutesConfig routes) {
         ScrapeHandler scrape = new ScrapeHandler(
                 node.reader(),
                 node.metrics(),
@@ -278,34 +278,34 @@ public final class NodeApi {
 
         // A scrape path may equal a web UI path. Without the leading slash, Javalin accepts it as a separate route.
         for (String path : web.scrapePaths()) {
-            routes.get(NormalizedRequest.routable(path).substring(1), scrape);
+            routes.get(NormalizedRequest.escapeForRouting(path).substring(1), scrape);
         }
     }
 
-    private void health(RoutesConfig routes) {
-        HealthRoutes health = new HealthRoutes(node.readiness(), node.reader(), node.confirmsLeadership(), membership);
+    private void registerHealthRoutes(RoutesConfig routes) {
+        HealthRoutes health = new HealthRoutes(node.readiness(), node.reader(), node.leadershipCheck(), membership);
 
-        routes.get("/-/healthy", health::healthy, HandlerLabel.as("healthy"));
-        routes.get("/-/ready", health::ready, HandlerLabel.as("ready"));
-        routes.get("/-/leader", health::leader, HandlerLabel.as("leader"));
+        routes.get("/-/healthy", health::handleHealthCheck, HandlerLabel.of("healthy"));
+        routes.get("/-/ready", health::handleReadinessCheck, HandlerLabel.of("ready"));
+        routes.get("/-/leader", health::handleLeaderCheck, HandlerLabel.of("leader"));
     }
 
-    private void pages(RoutesConfig routes) {
-        PageDataLoader views =
+    private void registerWebUiRoutes(RoutesConfig routes) {
+        PageDataLoader loader =
                 new PageDataLoader(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
-        PageRoutes pages = new PageRoutes(views, reads, node.info(), node.cluster(), web, settings.names());
+        PageRoutes pages = new PageRoutes(loader, reads, node.info(), node.cluster(), web, settings.nameRules());
 
-        routes.get("/", pages::first, HandlerLabel.as("status"));
-        routes.get("/job", pages::job, HandlerLabel.as("job"));
-        routes.get("/groups", pages::groups, HandlerLabel.as("groups"));
-        routes.get("/group", pages::group, HandlerLabel.as("group"));
-        routes.get("/group.txt", pages::text, HandlerLabel.as("group"));
-        routes.get("/refused", pages::refused, HandlerLabel.as("refused"));
-        routes.get("/trash", pages::trash, HandlerLabel.as("trash"));
-        routes.get("/rules", pages::rules, HandlerLabel.as("rules"));
-        routes.get("/docs", pages::manual, HandlerLabel.as("docs"));
-        routes.get("/cluster", pages::cluster, HandlerLabel.as("cluster"), ADMIN);
-        routes.get("/status", pages::status, HandlerLabel.as("status"), ADMIN);
-        PageAsset.all().forEach((name, asset) -> routes.get("/static/" + name, asset, HandlerLabel.as("static")));
+        routes.get("/", pages::serveHomePage, HandlerLabel.of("status"));
+        routes.get("/job", pages::serveJobPage, HandlerLabel.of("job"));
+        routes.get("/groups", pages::serveGroupsPage, HandlerLabel.of("groups"));
+        routes.get("/group", pages::serveGroupPage, HandlerLabel.of("group"));
+        routes.get("/group.txt", pages::serveGroupAsText, HandlerLabel.of("group"));
+        routes.get("/refused", pages::serveRefusedPushesPage, HandlerLabel.of("refused"));
+        routes.get("/trash", pages::serveTrashPage, HandlerLabel.of("trash"));
+        routes.get("/rules", pages::serveRulesPage, HandlerLabel.of("rules"));
+        routes.get("/docs", pages::serveManualPage, HandlerLabel.of("docs"));
+        routes.get("/cluster", pages::serveClusterPage, HandlerLabel.of("cluster"), ADMIN);
+        routes.get("/status", pages::serveStatusPage, HandlerLabel.of("status"), ADMIN);
+        PageAsset.loadAll().forEach((name, asset) -> routes.get("/static/" + name, asset, HandlerLabel.of("static")));
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * The node components that the HTTP routes depend on.
  *
  * @param nodeName this node's name, as shown in responses
- * @param confirmsLeadership asks a quorum to confirm that this node is the leader
+ * @param leadershipCheck asks a quorum to confirm that this node is the leader
  * @param maxStaleness how long scrapes may serve the last state that a quorum confirmed
  * @param quit requests an asynchronous shutdown; may be called more than once
  */
@@ -25,7 +25,7 @@ public record NodeServices(
         PushService pushes,
         DeletionService deletions,
         StateReader reader,
-        Supplier<CompletableFuture<Boolean>> confirmsLeadership,
+        Supplier<CompletableFuture<Boolean>> leadershipCheck,
         Readiness readiness,
         NodeMetrics metrics,
         NodeInfo info,
@@ -34,15 +34,15 @@ public record NodeServices(
         ReadMemoryBudget readMemory,
         Runnable quit) {
     /** Returns a copy with a different push service, state reader and metrics registry. */
-    public NodeServices withPushes(PushService service, StateReader views, NodeMetrics counts) {
+    public NodeServices withPushService(PushService pushService, StateReader stateReader, NodeMetrics nodeMetrics) {
         return new NodeServices(
                 nodeName,
-                service,
+                pushService,
                 deletions,
-                views,
-                confirmsLeadership,
+                stateReader,
+                leadershipCheck,
                 readiness,
-                counts,
+                nodeMetrics,
                 info,
                 cluster,
                 maxStaleness,

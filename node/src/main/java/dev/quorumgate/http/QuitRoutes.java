@@ -26,12 +26,12 @@ final class QuitRoutes {
         this.quit = quit;
     }
 
-    void stop(Context ctx) {
+    void handleQuit(Context ctx) {
         if (enabled) {
-            PlainResponse.text(ctx, 200, "Requesting termination... Goodbye!");
+            PlainResponse.sendText(ctx, 200, "Requesting termination... Goodbye!");
             quit.run(); // shutdown waits for in-flight requests, including this one
         } else {
-            PlainResponse.text(ctx, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
+            PlainResponse.sendText(ctx, 403, "Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
         }
     }
 
@@ -39,13 +39,13 @@ final class QuitRoutes {
      * Responds with 405. As in the Pushgateway, GET gets a usage hint and no {@code Allow} header. HEAD gets the header
      * instead, because its response has no body.
      */
-    void hint(Context ctx) {
+    void sendMethodNotAllowed(Context ctx) {
         if (Requests.isHead(ctx)) {
             boolean isOutsidePrefix = ctx.path().startsWith(NormalizedRequest.OUTSIDE_PREFIX);
             ctx.header(Header.ALLOW, isOutsidePrefix ? "GET, OPTIONS" : "GET, OPTIONS, POST, PUT");
-            PlainResponse.error(ctx, 405, "Method Not Allowed");
+            PlainResponse.sendError(ctx, 405, "Method Not Allowed");
         } else {
-            PlainResponse.text(ctx, 405, "Only POST or PUT requests allowed.");
+            PlainResponse.sendText(ctx, 405, "Only POST or PUT requests allowed.");
         }
     }
 }

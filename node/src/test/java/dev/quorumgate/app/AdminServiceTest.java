@@ -86,7 +86,7 @@ class AdminServiceTest {
 
     @BeforeAll
     static void startNode() throws Exception {
-        List<Integer> ports = List.of(FreePorts.take(), FreePorts.take(), FreePorts.take());
+        List<Integer> ports = List.of(FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
         node = new NodeAssembly(
                 NodeConfigReader.read(
                         List.of(
@@ -100,7 +100,7 @@ class AdminServiceTest {
         node.start();
         channels = new RpcChannels(Optional.empty());
         endpoint = "127.0.0.1:" + ports.get(2);
-        channel = channels.to(endpoint);
+        channel = channels.channelTo(endpoint);
     }
 
     @AfterAll
@@ -110,19 +110,19 @@ class AdminServiceTest {
     }
 
     @Test
-    void reportsItsFeaturesAndState() throws Exception {
-        assertThat(services())
+    void supportsGrpcReflectionAndHealthChecks() throws Exception {
+        assertThat(listServices())
                 .contains(
                         "quorumgate.admin.v1.AdminService", "quorumgate.peer.v1.PeerService", "grpc.health.v1.Health");
         for (String service : List.of("", "quorumgate.admin.v1.AdminService", "quorumgate.readiness")) {
             await().ignoreExceptions()
-                    .untilAsserted(() -> assertThat(health(service)).isEqualTo(ServingStatus.SERVING));
+                    .untilAsserted(() -> assertThat(checkHealth(service)).isEqualTo(ServingStatus.SERVING));
         }
     }
 
     @Test
-    void describesAClusterOfOneNode() {
-        StatusReply status = admin().status(StatusRequest.getDefaultInstance());
+    void statusDescribesSingleNodeCluster() {
+        StatusReply status = adminStub().status(StatusRequest.getDefaultInstance());
 
         assertThat(status.getLeader()).isEqualTo("n1");
         assertThat(status.getQuorum().getVoters()).isEqualTo(1);
@@ -134,9 +134,9 @@ class AdminServiceTest {
     }
 
     @Test
-    void commitsAMarkAndComparesItLater() {
-        HealthReply health = admin().health(HealthRequest.getDefaultInstance());
-        VerifyReply verified = admin().verify(VerifyRequest.getDefaultInstance());
+    void healthAndVerifyEachCommitLogEntry() {
+        HealthReply health = adminStub().health(HealthRequest.getDefaultInstance());
+        VerifyReply verified = adminStub().verify(VerifyRequest.getDefaultInstance());
 
         assertThat(health.getMembersList())
                 .singleElement()
@@ -146,34 +146,34 @@ class AdminServiceTest {
     }
 
     @Test
-    void pushesShowsAndDeletesAGroup() {
+    void pushesListsAndDeletesGroup() {
         List<Label> labels = List.of(label("job", "shown"), label("zone", "eu"));
-        PushReply tried = push(labels, "m 1\n", true);
-        assertThat(tried.getStatus()).isEqualTo(200);
-        assertThat(list("{job=\"shown\"}")).isEmpty();
+        PushReply dryRun = push(labels, "m 1\n", true);
+        assertThat(dryRun.getStatus()).isEqualTo(200);
+        assertThat(listGroups("{job=\"shown\"}")).isEmpty();
 
         PushReply pushed = push(labels, "m 1\n", false);
 
         assertThat(pushed.getSeries()).isEqualTo(1);
-        assertThat(list("{job=\"shown\"}")).singleElement().satisfies(group -> {
+        assertThat(listGroups("{job=\"shown\"}")).singleElement().satisfies(group -> {
             assertThat(group.getLabelsList()).isEqualTo(labels);
             assertThat(group.getSeries()).isEqualTo(1);
         });
-        assertThat(admin().getGroup(GetGroupRequest.newBuilder()
+        assertThat(adminStub().getGroup(GetGroupRequest.newBuilder()
                                 .addAllLabels(labels)
                                 .build())
                         .getExposition())
                 .isEqualTo("# TYPE m untyped\nm{instance=\"\",job=\"shown\",zone=\"eu\"} 1\n");
-        assertThat(admin().deleteGroups(DeleteGroupsRequest.newBuilder()
+        assertThat(adminStub().deleteGroups(DeleteGroupsRequest.newBuilder()
                                 .setSelector("{job=\"shown\"}")
                                 .build())
                         .getGroups())
                 .isEqualTo(1);
-        assertThat(list("{job=\"shown\"}")).isEmpty();
+        assertThat(listGroups("{job=\"shown\"}")).isEmpty();
     }
 
     @Test
-    void aListIsCompleteOrSaysThatItIsNot() throws Exception {
+    void listOutputIsCompleteOrReportsTruncation() throws Exception {
         ExecutorService clients = Executors.newFixedThreadPool(16);
         List<Future<PushReply>> pushes = clients.invokeAll(IntStream.range(0, 1001)
                 .<Callable<PushReply>>mapToObj(i -> () -> push(List.of(label("job", "many" + i)), "m 1\n", false))
@@ -182,56 +182,56 @@ class AdminServiceTest {
         for (Future<PushReply> push : pushes) {
             assertThat(push.get().getStatus()).isEqualTo(200);
         }
-        String all = "--match={job=~\"many.*\"}";
+        String matchAll = "--match={job=~\"many.*\"}";
 
-        for (String complete : List.of("group list -o json", "group list --limit=0", "job list -o yaml")) {
-            assertThat(command(complete))
+        for (String listCommand : List.of("group list -o json", "group list --limit=0", "job list -o yaml")) {
+            assertThat(runCli(listCommand))
                     .filteredOn(line ->
-                            line.contains("many") && (complete.startsWith("group") || line.startsWith("- job: ")))
+                            line.contains("many") && (listCommand.startsWith("group") || line.startsWith("- job: ")))
                     .hasSize(1001);
         }
-        assertThat(command("group list " + all)).hasSize(102).last().asString().contains("only the first 100 groups");
-        assertThat(command("group list --limit=1001 " + all)).last().asString().contains("many999");
-        assertThat(command("group delete --dry-run " + all)).last().asString().contains("20 of 1001 groups");
-        command("group delete --yes " + all);
+        assertThat(runCli("group list " + matchAll)).hasSize(102).last().asString().contains("only the first 100 groups");
+        assertThat(runCli("group list --limit=1001 " + matchAll)).last().asString().contains("many999");
+        assertThat(runCli("group delete --dry-run " + matchAll)).last().asString().contains("20 of 1001 groups");
+        runCli("group delete --yes " + matchAll);
     }
 
     @Test
-    void deletesSeriesAndSaysHowToUndoIt() {
+    void deletesSeriesAndPrintsUndoCommand() {
         push(List.of(label("job", "web")), "m{r=\"1\"} 1\nm{r=\"2\"} 2\nn 3\n", false);
         String delete = "group delete-series --job web --match ";
 
-        assertThat(command(delete + "m", 6)).last().asString().contains("--expect=2");
-        assertThat(command(delete + "m --expect 1", 6)).first().asString().contains("2 series match");
-        assertThat(command(delete + "other", 3)).last().asString().contains("no series");
-        assertThat(command(delete + "m -g zone=eu", 3)).last().asString().contains("there is no group");
-        assertThat(command(delete + "{}", 2)).first().asString().contains("needs a metric name");
-        assertThat(command(delete + "n")).first().asString().matches("deleted +1");
-        List<String> deleted = command(delete + "m --expect 2");
+        assertThat(runCli(delete + "m", 6)).last().asString().contains("--expect=2");
+        assertThat(runCli(delete + "m --expect 1", 6)).first().asString().contains("2 series match");
+        assertThat(runCli(delete + "other", 3)).last().asString().contains("no series");
+        assertThat(runCli(delete + "m -g zone=eu", 3)).last().asString().contains("there is no group");
+        assertThat(runCli(delete + "{}", 2)).first().asString().contains("needs a metric name");
+        assertThat(runCli(delete + "n")).first().asString().matches("deleted +1");
+        List<String> deleted = runCli(delete + "m --expect 2");
 
-        assertThat(command("group restore --dry-run --match job=web"))
+        assertThat(runCli("group restore --dry-run --match job=web"))
                 .anyMatch(line -> line.matches(".* 2 +\\{job=\"web\"} +m"));
-        assertThat(command(deleted.get(deleted.size() - 1).replaceFirst(".*: quorumgate ", "")))
+        assertThat(runCli(deleted.get(deleted.size() - 1).replaceFirst(".*: quorumgate ", "")))
                 .anyMatch(line -> line.matches("series restored +2"));
-        assertThat(command("group get --job web")).hasSize(3);
-        command("group delete --match job=\"web\"");
+        assertThat(runCli("group get --job web")).hasSize(3);
+        runCli("group delete --match job=\"web\"");
     }
 
-    private static List<String> command(String line) {
-        return command(line, 0);
+    private static List<String> runCli(String line) {
+        return runCli(line, 0);
     }
 
     /** Runs a CLI command, asserts its exit code, and returns the lines of stdout and stderr. */
-    private static List<String> command(String line, int expectedCode) {
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
+    private static List<String> runCli(String line, int expectedCode) {
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output);
         int exitCode = Cli.run(List.of((line + " --timeout=2m --endpoints=" + endpoint).split(" ")), out, out);
-        assertThat(exitCode).as(text.toString()).isEqualTo(expectedCode);
-        return text.toString().lines().toList();
+        assertThat(exitCode).as(output.toString()).isEqualTo(expectedCode);
+        return output.toString().lines().toList();
     }
 
     @Test
-    void listsARefusedPushButNoDryRunOrImport() {
+    void listsRefusedPushesExceptDryRunsAndImports() {
         List<Label> labels = List.of(label("job", "typo"));
         assertThat(push(labels, "m one\n", true).getStatus()).isEqualTo(400);
         PushRequest imported = PushRequest.newBuilder()
@@ -239,10 +239,10 @@ class AdminServiceTest {
                 .setBody(ByteString.copyFromUtf8("m one\n"))
                 .setPushedAtNanos(1)
                 .build();
-        assertThat(admin().push(imported).getStatus()).isEqualTo(400);
+        assertThat(adminStub().push(imported).getStatus()).isEqualTo(400);
         push(labels, "m two\n", false);
 
-        await().untilAsserted(() -> assertThat(command("job refused --job typo"))
+        await().untilAsserted(() -> assertThat(runCli("job refused --job typo"))
                 .last()
                 .asString()
                 .contains("quorumgate push", "m two")
@@ -250,11 +250,11 @@ class AdminServiceTest {
     }
 
     @Test
-    void namesOnlyTheLargest() {
+    void topReturnsOnlyLargestJobsAndGroups() {
         push(List.of(label("job", "small")), "m 1\n", false);
         push(List.of(label("job", "large")), "m{n=\"1\"} 1\nm{n=\"2\"} 1\nm{n=\"3\"} 1\n", false);
 
-        TopReply top = admin().top(TopRequest.newBuilder().setLimit(1).build());
+        TopReply top = adminStub().top(TopRequest.newBuilder().setLimit(1).build());
 
         assertThat(top.getJobsBySeriesList())
                 .singleElement()
@@ -265,30 +265,30 @@ class AdminServiceTest {
     }
 
     @Test
-    void refusesWithTextAndWithDetails() {
-        assertThatThrownBy(() -> admin().wipe(
+    void rejectionsIncludeMessageAndStructuredDetails() {
+        assertThatThrownBy(() -> adminStub().wipe(
                                 WipeRequest.newBuilder().setClusterId("another").build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
                     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
-                    assertThat(refusal(failure).getInstead()).contains("quorumgate status");
+                    assertThat(unpackRefusal(failure).getInstead()).contains("quorumgate status");
                 });
-        assertThatThrownBy(() -> admin().removeMember(
+        assertThatThrownBy(() -> adminStub().removeMember(
                                 RemoveMemberRequest.newBuilder().setName("n1").build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
-                    assertThat(refusal(failure).getMayBeForced()).isFalse();
-                    assertThat(refusal(failure).getQuorum().getAfter().getVoters())
+                    assertThat(unpackRefusal(failure).getMayBeForced()).isFalse();
+                    assertThat(unpackRefusal(failure).getQuorum().getAfter().getVoters())
                             .isZero();
                 });
-        assertThatThrownBy(() -> admin().transferLeadership(TransferLeadershipRequest.getDefaultInstance()))
+        assertThatThrownBy(() -> adminStub().transferLeadership(TransferLeadershipRequest.getDefaultInstance()))
                 .hasMessageContaining("no other voter");
     }
 
     @Test
-    void explainsWhatIsWrongWithARequest() {
-        assertThat(codeOf(() -> list("{job="))).isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(codeOf(() -> push(List.of(label("zone", "eu")), "m 1\n", false)))
+    void mapsInvalidRequestsToStatusCodes() {
+        assertThat(statusCodeOf(() -> listGroups("{job="))).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(statusCodeOf(() -> push(List.of(label("zone", "eu")), "m 1\n", false)))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(codeOf(() -> admin().getGroup(GetGroupRequest.newBuilder()
+        assertThat(statusCodeOf(() -> adminStub().getGroup(GetGroupRequest.newBuilder()
                         .addLabels(label("job", "nobody"))
                         .build())))
                 .isEqualTo(Status.Code.NOT_FOUND);
@@ -298,51 +298,51 @@ class AdminServiceTest {
 
     @Test
     void executesForwardedCommands() {
-        AdminServiceGrpc.AdminServiceBlockingStub handedOn =
-                AdminServiceGrpc.newBlockingStub(ForwardingHeader.marking(channel, "n2", "n1"));
+        AdminServiceGrpc.AdminServiceBlockingStub forwardingStub =
+                AdminServiceGrpc.newBlockingStub(ForwardingHeader.attachTo(channel, "n2", "n1"));
 
-        assertThatThrownBy(() -> handedOn.transferLeadership(TransferLeadershipRequest.getDefaultInstance()))
+        assertThatThrownBy(() -> forwardingStub.transferLeadership(TransferLeadershipRequest.getDefaultInstance()))
                 .hasMessageContaining("no other voter");
     }
 
     @Test
-    void refusesCommandsForwardedForAnotherNode() {
-        AdminServiceGrpc.AdminServiceBlockingStub handedOn =
-                AdminServiceGrpc.newBlockingStub(ForwardingHeader.marking(channel, "n2", "n3"));
+    void rejectsForwardedCallAddressedToAnotherNode() {
+        AdminServiceGrpc.AdminServiceBlockingStub forwardingStub =
+                AdminServiceGrpc.newBlockingStub(ForwardingHeader.attachTo(channel, "n2", "n3"));
 
-        assertThatThrownBy(() -> handedOn.createSnapshot(
+        assertThatThrownBy(() -> forwardingStub.createSnapshot(
                         CreateSnapshotRequest.newBuilder().setName("n3").build()))
                 .hasMessageContaining("the request was for n3, but this node is n1");
     }
 
     @Test
-    void tellsOtherNodesWhatIsWrongWithTheirConfiguration() {
+    void rejectsMalformedPeerId() {
         IsMemberRequest malformed = IsMemberRequest.newBuilder()
-                .setClusterId(admin().status(StatusRequest.getDefaultInstance()).getClusterId())
+                .setClusterId(adminStub().status(StatusRequest.getDefaultInstance()).getClusterId())
                 .setPeerId("n2~")
                 .build();
 
-        assertThat(codeOf(() -> PeerServiceGrpc.newBlockingStub(channel).isMember(malformed)))
+        assertThat(statusCodeOf(() -> PeerServiceGrpc.newBlockingStub(channel).isMember(malformed)))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
     }
 
     @Test
-    void refusesPushesWithTheTextOfThePushgateway() {
+    void rejectsInvalidPushWithPushgatewayErrorMessage() {
         PushReply reply = push(List.of(label("job", "late")), "m 1 1\n", true);
 
         assertThat(reply.getStatus()).isEqualTo(400);
         assertThat(reply.getText()).startsWith("pushed metrics are invalid or inconsistent with existing metrics: ");
     }
 
-    private static List<GroupSummary> list(String selector) {
+    private static List<GroupSummary> listGroups(String selector) {
         List<GroupSummary> groups = new ArrayList<>();
-        admin().listGroups(ListGroupsRequest.newBuilder().setSelector(selector).build())
+        adminStub().listGroups(ListGroupsRequest.newBuilder().setSelector(selector).build())
                 .forEachRemaining(groups::add);
         return groups;
     }
 
     private static PushReply push(List<Label> labels, String body, boolean isDryRun) {
-        return admin().push(PushRequest.newBuilder()
+        return adminStub().push(PushRequest.newBuilder()
                 .addAllLabels(labels)
                 .setBody(ByteString.copyFromUtf8(body))
                 .setDryRun(isDryRun)
@@ -354,17 +354,17 @@ class AdminServiceTest {
     }
 
     /** Returns a stub without a deadline, so that the node applies its default deadline. */
-    private static AdminServiceGrpc.AdminServiceBlockingStub admin() {
+    private static AdminServiceGrpc.AdminServiceBlockingStub adminStub() {
         return AdminServiceGrpc.newBlockingStub(channel);
     }
 
-    private static ServingStatus health(String service) {
+    private static ServingStatus checkHealth(String service) {
         return HealthGrpc.newBlockingStub(channel)
                 .check(HealthCheckRequest.newBuilder().setService(service).build())
                 .getStatus();
     }
 
-    private static Refusal refusal(StatusRuntimeException failure) {
+    private static Refusal unpackRefusal(StatusRuntimeException failure) {
         try {
             return Objects.requireNonNull(StatusProto.fromThrowable(failure))
                     .getDetails(0)
@@ -374,7 +374,7 @@ class AdminServiceTest {
         }
     }
 
-    private static Status.Code codeOf(Runnable call) {
+    private static Status.Code statusCodeOf(Runnable call) {
         try {
             call.run();
             return Status.Code.OK;
@@ -383,9 +383,9 @@ class AdminServiceTest {
         }
     }
 
-    private static List<String> services() throws Exception {
+    private static List<String> listServices() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> asking = ServerReflectionGrpc.newStub(channel)
+        StreamObserver<ServerReflectionRequest> requests = ServerReflectionGrpc.newStub(channel)
                 .serverReflectionInfo(new StreamObserver<>() {
                     @Override
                     public void onNext(ServerReflectionResponse response) {
@@ -402,9 +402,9 @@ class AdminServiceTest {
                     @Override
                     public void onCompleted() {}
                 });
-        asking.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        List<String> all = names.get(60, TimeUnit.SECONDS);
-        asking.onCompleted();
-        return all;
+        requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
+        List<String> serviceNames = names.get(60, TimeUnit.SECONDS);
+        requests.onCompleted();
+        return serviceNames;
     }
 }

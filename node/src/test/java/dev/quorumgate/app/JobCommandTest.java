@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.time.Instant;
@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class JobCommandTest {
-    private final JobScene scene;
+    private final JobFixture scene;
     private final TestServer server;
 
     JobCommandTest() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
         server = scene.server;
     }
 
@@ -32,22 +32,22 @@ class JobCommandTest {
         scene.close();
     }
 
-    private void backup() throws IOException {
+    private void recordBackupJobRuns() throws IOException {
         for (int run = 0; run < 6; run++) {
-            scene.ago((9 - run) + "H").get("/ping/job/backup/db/silent?expected_every=1h&grace=5m");
+            scene.backdate((9 - run) + "H").get("/ping/job/backup/db/silent?expected_every=1h&grace=5m");
         }
         for (int run = 0; run < 6; run++) {
-            scene.ago((9 - run) + "M").get("/ping/job/backup/db/flaky/" + (run % 2 == 0 ? 41 : 0));
+            scene.backdate((9 - run) + "M").get("/ping/job/backup/db/flaky/" + (run % 2 == 0 ? 41 : 0));
         }
-        scene.ago("2M").get("/ping/job/backup/db/flaky/start");
+        scene.backdate("2M").get("/ping/job/backup/db/flaky/start");
         server.get("/ping/job/backup/db/broken/start");
-        scene.ago("1M").post("/ping/job/backup/db/broken/3?host=web-1", "disk <full> ä");
+        scene.backdate("1M").post("/ping/job/backup/db/broken/3?host=web-1", "disk <full> ä");
     }
 
     @Test
-    void onlyASingleJobHasChecksAndOutputs() throws IOException {
-        backup();
-        JsonNode job = scene.get("jobs?job=backup").at("/jobs/0");
+    void onlySingleJobQueryIncludesChecksAndRunOutput() throws IOException {
+        recordBackupJobRuns();
+        JsonNode job = scene.getJson("jobs?job=backup").at("/jobs/0");
         assertThat(job.get("explanation").asText()).isNotEmpty();
         assertThat(job.get("check_count").asInt()).isEqualTo(3);
         assertThat(job.at("/last_failure/host").asText()).isEqualTo("web-1");
@@ -57,25 +57,25 @@ class JobCommandTest {
                 .contains("\"host\":\"web-1\"", "\"output\":\"disk <full> ä\"");
         assertThat(job.at("/checks/1/schedule").toString()).contains("\"grace_seconds\":300,\"grace_origin\":\"ping\"");
         assertThat(job.at("/checks/2/flaky").asText()).contains("3 of the last 6");
-        assertThat(scene.job("backup").toString()).doesNotContain("\"checks\"", "\"output\"");
+        assertThat(scene.fetchJob("backup").toString()).doesNotContain("\"checks\"", "\"output\"");
 
-        server.rules("rules: [{match: 'job=\"backup\"', expected_every: 1h}]");
-        assertThat(scene.get("jobs?job=backup").at("/jobs/0/checks/0/schedule").toString())
+        server.applyRules("rules: [{match: 'job=\"backup\"', expected_every: 1h}]");
+        assertThat(scene.getJson("jobs?job=backup").at("/jobs/0/checks/0/schedule").toString())
                 .contains("\"rule\":1,\"grace_origin\":\"default\"");
     }
 
     /** Fails if a new API field has a name that {@code job list} already uses with a different meaning. */
     @Test
-    void theCommandHasEachFieldOfTheApi() throws IOException {
-        backup();
+    void jsonOutputIncludesEveryApiField() throws IOException {
+        recordBackupJobRuns();
         JsonNode list = new ObjectMapper()
-                .readTree(scene.command("job", "list", "-o", "json").out());
-        scene.get("jobs")
+                .readTree(scene.runCli("job", "list", "-o", "json").out());
+        scene.getJson("jobs")
                 .fieldNames()
                 .forEachRemaining(name -> assertThat(list.has(name)).as(name).isTrue());
-        assertHasAll(list.at("/jobs/0"), scene.job("backup"));
-        JsonNode job = scene.cli("backup");
-        assertHasAll(job, scene.get("jobs?job=backup").at("/jobs/0"));
+        assertHasAllApiFields(list.at("/jobs/0"), scene.fetchJob("backup"));
+        JsonNode job = scene.fetchJobViaCli("backup");
+        assertHasAllApiFields(job, scene.getJson("jobs?job=backup").at("/jobs/0"));
 
         assertThat(job.fieldNames())
                 .toIterable()
@@ -94,7 +94,7 @@ class JobCommandTest {
         assertThat(job.toString()).contains("running_since", "runs have failed", "exit code 41");
     }
 
-    private static void assertHasAll(JsonNode printed, JsonNode api) {
+    private static void assertHasAllApiFields(JsonNode printed, JsonNode api) {
         api.fieldNames().forEachRemaining(name -> {
             JsonNode value = printed.path(printed.has(name + "_details") ? name + "_details" : name);
             if (name.equals("push_time")) {
@@ -107,27 +107,27 @@ class JobCommandTest {
     }
 
     @Test
-    void oneJobIsShownWithItsChecksAndAdvice() throws IOException {
+    void singleJobOutputIncludesChecksAndAdvice() throws IOException {
         for (int hours = 12; hours > 4; hours--) {
-            scene.ago(hours + "H").put("/metrics/job/etl/zone/eu", "m 1\n");
+            scene.backdate(hours + "H").put("/metrics/job/etl/zone/eu", "m 1\n");
         }
-        JsonNode job = scene.cli("etl");
-        JobScene.Printed printed = scene.command("job", "list", "--job=etl");
+        JsonNode job = scene.fetchJobViaCli("etl");
+        JobFixture.CliResult printed = scene.runCli("job", "list", "--job=etl");
         assertThat(printed.out()).containsPattern("CHECK +STATE .*\n.job=\"etl\",zone=\"eu\". +overdue .*[.]_");
         assertThat(printed.err())
                 .contains(job.get("explanation").asText(), "in a ping: ?expected_every=1h", "- match: ");
     }
 
     @Test
-    void aSearchFiltersTheList() throws IOException {
+    void searchFiltersJobList() throws IOException {
         server.get("/ping/job/etl/team/data");
         server.get("/ping/job/mailer/team/web");
-        JobScene.Printed printed = scene.command("job", "list", "--search=team=data");
+        JobFixture.CliResult printed = scene.runCli("job", "list", "--search=team=data");
         assertThat(printed.out()).contains("etl").doesNotContain("mailer");
     }
 
     @Test
-    void aListOfLargeJobsIsComplete() throws IOException {
+    void listsAllJobsDespiteVeryLongNames() throws IOException {
         for (int job = 0; job < 5; job++) {
             server.post(
                     "/api/v2/push",
@@ -135,7 +135,7 @@ class JobCommandTest {
                             + "\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}",
                     "Content-Type: application/json");
         }
-        JobScene.Printed printed = scene.command("job", "list", "-o", "json", "--limit=5");
+        JobFixture.CliResult printed = scene.runCli("job", "list", "-o", "json", "--limit=5");
         assertThat(new ObjectMapper().readTree(printed.out()).findValues("check_count"))
                 .hasSize(5);
     }

@@ -34,22 +34,22 @@ class ListeningSocketsTest {
         "0.0.0.0, 127.0.0.2, true",
         "127.0.0.1, 127.0.0.2, false"
     })
-    void onlyAnotherUsersListenerBlocksAnAddress(String bound, String wanted, boolean blocks) throws IOException {
+    void onlyListenerOfAnotherUserBlocksAddress(String bound, String requested, boolean blocks) throws IOException {
         Files.writeString(process.resolve("status"), "Name:\tjava\nUid:\t54321\t54321\n");
         Files.createSymbolicLink(process.resolve("net"), SELF.resolve("net"));
         try (ServerSocketChannel channel =
                 ServerSocketChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress(bound, 0))) {
-            ListenAddress address = new ListenAddress(wanted, channel.socket().getLocalPort());
+            ListenAddress address = new ListenAddress(requested, channel.socket().getLocalPort());
 
-            assertThat(ListeningSockets.read(process).orElseThrow().mayBlock(address))
+            assertThat(ListeningSockets.read(process).orElseThrow().mayConflictWith(address))
                     .isEqualTo(blocks);
-            assertThat(ListeningSockets.read(SELF).orElseThrow().mayBlock(address))
+            assertThat(ListeningSockets.read(SELF).orElseThrow().mayConflictWith(address))
                     .isFalse();
         }
     }
 
     @Test
-    void connectionsAndTheNodesCurrentAddressAreNoConflict() throws IOException {
+    void connectionsAndCurrentNodeAddressDoNotConflict() throws IOException {
         Files.writeString(process.resolve("status"), "Uid:\t999\t999\n");
         Files.writeString(Files.createDirectory(process.resolve("net")).resolve("tcp6"), """
                    0: 00000000000000000000000000000000:2383 0:0000 0A 0:0 00:0 0     0  0 11
@@ -59,13 +59,13 @@ class ListeningSocketsTest {
 
         ListeningSockets sockets = ListeningSockets.read(process).orElseThrow();
 
-        assertThat(sockets.mayBlock(new ListenAddress("127.0.0.1", 9091))).isFalse();
-        assertThat(sockets.mayBlock(new ListenAddress("", 9091))).isTrue();
-        assertThat(sockets.mayBlock(new ListenAddress("", 9092))).isFalse();
+        assertThat(sockets.mayConflictWith(new ListenAddress("127.0.0.1", 9091))).isFalse();
+        assertThat(sockets.mayConflictWith(new ListenAddress("", 9091))).isTrue();
+        assertThat(sockets.mayConflictWith(new ListenAddress("", 9092))).isFalse();
     }
 
     @Test
-    void aNodeThatHasExitedHasNoSockets() {
+    void returnsEmptyForExitedProcess() {
         assertThat(ListeningSockets.read(process)).isEmpty();
     }
 }

@@ -25,12 +25,12 @@ class PreflightTest {
         "--otlp.grpc-listen-address=:9091, --otlp.grpc-listen-address",
         "--web.listen-address=0.0.0.0:9091 --web.listen-address=[::]:9091, --web.listen-address"
     })
-    void namesBothFlagsOfAConflict(String flags, String other) throws InvalidConfigException {
-        assertThat(check(flags).problems())
+    void reportsBothFlagsOfAddressConflict(String flags, String conflictingFlag) throws InvalidConfigException {
+        assertThat(runPreflight(flags).problems())
                 .singleElement()
                 .asString()
                 .startsWith("--web.listen-address: ")
-                .contains("conflicts with " + other);
+                .contains("conflicts with " + conflictingFlag);
     }
 
     @ParameterizedTest
@@ -42,20 +42,20 @@ class PreflightTest {
                 "--web.systemd-socket --otlp.grpc-listen-address=:9091"
             })
     void acceptsAddressesThatCanBeBoundTogether(String flags) throws InvalidConfigException {
-        assertThat(check(flags).problems()).isEmpty();
+        assertThat(runPreflight(flags).problems()).isEmpty();
     }
 
     @Test
-    void warnsOfAnExpiredWebCertificate(@TempDir Path directory) throws IOException, InvalidConfigException {
-        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("expired"));
+    void warnsOfExpiredWebCertificate(@TempDir Path directory) throws IOException, InvalidConfigException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("expired"));
 
-        Preflight.Result result = check("--web.config.file=" + file);
+        Preflight.Result result = runPreflight("--web.config.file=" + file);
 
         assertThat(result.problems()).isEmpty();
         assertThat(result.warnings()).anyMatch(line -> line.contains("CN=expired expired on"));
     }
 
-    private static Preflight.Result check(String flags) throws InvalidConfigException {
+    private static Preflight.Result runPreflight(String flags) throws InvalidConfigException {
         return Preflight.check(NodeConfigReader.read(List.of(flags.split(" ")), Map.of()), Preflight.Scope.CONFIG);
     }
 }

@@ -34,11 +34,11 @@ class AllowedOriginsTest {
             null                                  ; null                      ; true  ; false
             https://.*                            ; null                      ; false ; false
             """)
-    void allowsAndNames(String pattern, String origin, boolean isAllowed, boolean isNamed) {
+    void distinguishesPatternMatchesFromLiteralOrigins(String pattern, String origin, boolean isAllowed, boolean isListed) {
         AllowedOrigins origins = AllowedOrigins.parse(pattern);
 
         assertThat(origins.allows(origin)).as("allowed").isEqualTo(isAllowed);
-        assertThat(origins.names(origin)).as("named").isEqualTo(isNamed);
+        assertThat(origins.isExplicitlyAllowed(origin)).as("named").isEqualTo(isListed);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -52,7 +52,7 @@ class AllowedOriginsTest {
             .*                                  ; 0
             null                                ; 0
             """)
-    void warnsOfAPatternThatProbablyMissesItsPages(String pattern, int warnings) throws InvalidConfigException {
+    void warnsAboutPatternUnlikelyToMatchIntendedOrigins(String pattern, int warnings) throws InvalidConfigException {
         assertThat(NodeConfigReader.read(List.of("--web.cors.origin=" + pattern), Map.of())
                         .warnings())
                 .hasSize(warnings)
@@ -60,7 +60,7 @@ class AllowedOriginsTest {
     }
 
     @Test
-    void isOffByDefault() throws InvalidConfigException {
+    void corsIsDisabledByDefault() throws InvalidConfigException {
         assertThat(NodeConfigReader.read(List.of(), Map.of()).web().corsOrigins())
                 .isEmpty();
     }

@@ -21,16 +21,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterFlagsTest {
 
     /** Fake machines named host2, with the address 10.0.0.2, that differ in how they resolve their own host name. */
-    enum Hosts implements Machine {
+    enum FakeMachine implements Machine {
         DEBIAN(Location.LOOPBACK),
         DNS(Location.INTERFACE),
         NAT(Location.ELSEWHERE),
         NO_DNS(Location.UNKNOWN);
 
-        private final Location ownName;
+        private final Location hostNameLocation;
 
-        Hosts(Location ownName) {
-            this.ownName = ownName;
+        FakeMachine(Location hostNameLocation) {
+            this.hostNameLocation = hostNameLocation;
         }
 
         @Override
@@ -39,16 +39,16 @@ class ClusterFlagsTest {
         }
 
         @Override
-        public Location locate(String host) {
+        public Location locateHost(String host) {
             return switch (host) {
-                case "host2", "host2.example.org" -> ownName;
+                case "host2", "host2.example.org" -> hostNameLocation;
                 case "10.0.0.2", "alias2", "fd00::2" -> Location.INTERFACE;
                 default -> Member.isLoopback(host) ? Location.LOOPBACK : Location.ELSEWHERE;
             };
         }
 
         @Override
-        public String nameOf(String address) {
+        public String reverseLookup(String address) {
             return address;
         }
 
@@ -58,7 +58,7 @@ class ClusterFlagsTest {
         }
 
         @Override
-        public Optional<String> addressTowards(String host) {
+        public Optional<String> findSourceAddress(String host) {
             return Optional.of("10.0.0.2").filter(any -> host.startsWith("10."));
         }
     }
@@ -92,13 +92,13 @@ class ClusterFlagsTest {
             DNS    | advertise-address=host2:9191                        | n1=host2:9191:9192          | host2:9191 host2:9192
             DEBIAN | tls-dir=tls                                         | n1=127.0.0.1:9191:9192      | 127.0.0.1:9191 127.0.0.1:9192
             """)
-    void aNodeListensWhereTheOthersLookForIt(Hosts hosts, String flags, String member, String listens)
+    void derivesListenAddressesThatPeersCanReach(FakeMachine machine, String flags, String member, String listenAddresses)
             throws Exception {
-        NodeConfig config = read(hosts, flags);
+        NodeConfig config = readConfig(machine, flags);
 
-        assertThat(config.cluster().self().brief()).isEqualTo(member);
+        assertThat(config.cluster().self().toShortString()).isEqualTo(member);
         assertThat(config.cluster().listenAddress() + " " + config.cluster().adminListenAddress())
-                .isEqualTo(listens);
+                .isEqualTo(listenAddresses);
         assertThat(config.warnings()).isEmpty();
     }
 
@@ -112,13 +112,13 @@ class ClusterFlagsTest {
             join=192.0.2.1                        | --cluster.advertise-address: required with --cluster.join
             tls-dir=                              | is a variable unset?
             """)
-    void aErrorIsNamed(String flags, String message) {
-        assertThatThrownBy(() -> read(Hosts.DEBIAN, flags)).hasMessageContaining(message);
+    void rejectsInvalidClusterFlagsWithReason(String flags, String message) {
+        assertThatThrownBy(() -> readConfig(FakeMachine.DEBIAN, flags)).hasMessageContaining(message);
     }
 
     @Test
-    void aGivenListenAddressThatOthersCannotReachIsKeptWithAWarning() throws Exception {
-        NodeConfig config = read(Hosts.DEBIAN, "initial-members=host1,host2 listen-address=host2:9191");
+    void keepsUnreachableExplicitListenAddressAndWarns() throws Exception {
+        NodeConfig config = readConfig(FakeMachine.DEBIAN, "initial-members=host1,host2 listen-address=host2:9191");
 
         assertThat(config.cluster().listenAddress()).hasToString("host2:9191");
         assertThat(config.warnings())
@@ -132,32 +132,32 @@ class ClusterFlagsTest {
         "NO_DNS, advertise-address=host2:9191",
         "DNS, advertise-address=host2:9191 listen-address=127.0.0.1:9191"
     })
-    void aSingleNodeThatOthersCannotReachStaysOnLoopback(Hosts hosts, String flags) throws Exception {
-        NodeConfig config = read(hosts, flags);
+    void unreachableSingleNodeListensOnLoopbackAndWarns(FakeMachine machine, String flags) throws Exception {
+        NodeConfig config = readConfig(machine, flags);
 
         assertThat(config.cluster().adminListenAddress()).hasToString("127.0.0.1:9192");
         assertThat(config.warnings()).anyMatch(warning -> warning.contains("other machines cannot reach this node"));
     }
 
     @Test
-    void theFirstNodeKeepsItsNameWhenItGetsTheFlagToJoin() throws Exception {
+    void existingNodeKeepsNameWhenJoinFlagIsAdded() throws Exception {
         try (DataDirectory directory = DataDirectory.open(storage)) {
-            directory.mark(
-                    DataDirectory.Identity.fresh("n1", "cluster", "folder", "").founding());
+            directory.writeIdentity(
+                    DataDirectory.Identity.forBootstrap("n1", "cluster", "folder", "").asActiveMember());
         }
 
-        assertThat(read(Hosts.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");
+        assertThat(readConfig(FakeMachine.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");
     }
 
     @Test
-    void theDirectoryOfCertificatesSetsTheFilesThatAreNotGiven() throws Exception {
-        assertThat(read(Hosts.DNS, "tls-dir=tls tls-ca-file=all.pem").cluster().adminTls())
+    void tlsDirProvidesDefaultsForUnsetTlsFiles() throws Exception {
+        assertThat(readConfig(FakeMachine.DNS, "tls-dir=tls tls-ca-file=all.pem").cluster().adminTls())
                 .contains(new NodeConfig.TlsFiles(Path.of("tls/tls.crt"), Path.of("tls/tls.key"), Path.of("all.pem")));
     }
 
-    private NodeConfig read(Hosts hosts, String flags) throws InvalidConfigException {
+    private NodeConfig readConfig(FakeMachine machine, String flags) throws InvalidConfigException {
         List<String> arguments =
                 Stream.of(flags.split(" ", -1)).map(flag -> "--cluster." + flag).toList();
-        return NodeConfigReader.read(arguments, Map.of("QUORUMGATE_STORAGE_PATH", storage.toString()), hosts);
+        return NodeConfigReader.read(arguments, Map.of("QUORUMGATE_STORAGE_PATH", storage.toString()), machine);
     }
 }

@@ -18,18 +18,18 @@ class ConfigurationPageTest {
     private static final String HEADER = "| Flag | Default | Description |\n| --- | --- | --- |\n";
 
     @Test
-    void listsEachFlag() throws IOException {
+    void documentedFlagTableMatchesDeclaredFlags() throws IOException {
         String page = Files.readString(PAGE);
-        int begin = page.indexOf(HEADER);
-        int end = page.indexOf("\n\n", begin);
+        int start = page.indexOf(HEADER);
+        int end = page.indexOf("\n\n", start);
 
-        String generated = page.substring(0, begin) + HEADER + table() + page.substring(end);
+        String generated = page.substring(0, start) + HEADER + renderFlagTable() + page.substring(end);
 
         Files.writeString(GENERATED, generated);
         assertThat(page).as("copy node/target/configuration.md to docs/").isEqualTo(generated);
     }
 
-    private static String table() {
+    private static String renderFlagTable() {
         return Flag.all().stream()
                 .map(flag ->
                         "| `" + flag + "` | " + (flag.defaultValue().isEmpty() ? "" : "`" + flag.defaultValue() + "`")

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentCheckTest {
     @Test
-    void namesTheIgnoredFlagsInArgsWithoutTheirValues() throws InvalidConfigException {
-        assertThat(warnings("--web.config.file secret.yml\n'--web.external-url=http://u:secret@x' --log.level=warn"))
+    void warnsAboutIgnoredFlagsInArgsVariableWithoutLeakingValues() throws InvalidConfigException {
+        assertThat(warningsForArgsVariable("--web.config.file secret.yml\n'--web.external-url=http://u:secret@x' --log.level=warn"))
                 .singleElement()
                 .asString()
                 .contains(
@@ -21,11 +21,11 @@ class EnvironmentCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-v --color=auto", "--log.level=warn"})
-    void acceptsArgsThatAreUnrelatedOrPassedOn(String args) throws InvalidConfigException {
-        assertThat(warnings(args)).isEmpty();
+    void doesNotWarnIfArgsVariableIsUnrelatedOrOnCommandLine(String args) throws InvalidConfigException {
+        assertThat(warningsForArgsVariable(args)).isEmpty();
     }
 
-    private static List<String> warnings(String args) throws InvalidConfigException {
+    private static List<String> warningsForArgsVariable(String args) throws InvalidConfigException {
         return NodeConfigReader.read(List.of("--log.level=warn"), Map.of("ARGS", args))
                 .warnings();
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FlagDisplayValuesTest {
     @Test
-    void theFlagsInEffectHaveNoDefaultsThatAreNotInUse() throws InvalidConfigException {
+    void showsEffectiveValuesInsteadOfUnusedDefaults() throws InvalidConfigException {
         NodeConfig config = NodeConfigReader.read(
                 List.of(
                         "--cluster.node-id=n2",
@@ -19,7 +19,7 @@ class FlagDisplayValuesTest {
                         "--web.systemd-socket"),
                 Map.of());
 
-        assertThat(config.shownFlags().inEffect(config.web(), config.cluster()))
+        assertThat(config.displayFlags().effectiveValues(config.web(), config.cluster()))
                 .containsEntry("cluster.listen-address", "h2:8001")
                 .containsEntry("cluster.advertise-address", "h2:8001")
                 .containsEntry("admin.listen-address", "h2:8002")

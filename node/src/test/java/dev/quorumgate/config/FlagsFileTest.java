@@ -31,7 +31,7 @@ class FlagsFileTest {
             --a.b=/x\\ # why                         | --a.b=/x
             --a.b="/x # y --c.d" --e.f='z' \\        | --a.b=/x # y --c.d;--e.f=z
             """)
-    void readsALineAsItIsMeant(String line, String arguments) {
+    void splitsLineIntoFlagsHandlingQuotesAndComments(String line, String arguments) {
         assertThat(FlagsLine.split(line)).containsExactly(arguments.split(";", -1));
     }
 
@@ -46,41 +46,41 @@ class FlagsFileTest {
                 "https://a\\.example/#top",
                 "/a\\ b=c"
             })
-    void keepsAValueWhole(String value) {
+    void doesNotSplitValueWithSpacesOrSpecialCharacters(String value) {
         assertThat(FlagsLine.split("--a.b=" + value)).containsExactly("--a.b=" + value);
     }
 
     @Test
-    void aSecondFlagIsReadOrReported() throws Exception {
-        assertThat(read("--persistence.file=/pg.data --web.config.file=web.yml")
+    void parsesAndValidatesSecondFlagOnSameLine() throws Exception {
+        assertThat(readFlagsFile("--persistence.file=/pg.data --web.config.file=web.yml")
                         .web()
                         .configFile())
                 .contains(Path.of("web.yml"));
-        assertThatThrownBy(() -> read("--persistence.file=/pg.data --web.confg.file=web.yml"))
+        assertThatThrownBy(() -> readFlagsFile("--persistence.file=/pg.data --web.confg.file=web.yml"))
                 .hasMessageContaining("did you mean --web.config.file");
     }
 
     @Test
-    void anExistingDataDirectoryStaysInUse() throws Exception {
+    void keepsExistingStoragePathThatLooksLikeComment() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data # the fast disk"));
 
-        NodeConfig config = read("--storage.path=" + data);
+        NodeConfig config = readFlagsFile("--storage.path=" + data);
 
         assertThat(config.storage()).isEqualTo(data);
         assertThat(config.warnings()).singleElement().asString().contains("looks like a comment");
     }
 
     @Test
-    void anExistingPathDoesNotHideAFlag() throws IOException {
+    void rejectsExistingPathThatLooksLikeSeveralFlags() throws IOException {
         Path file = directory.resolve("pg.data --web.config.file=web.yml");
         Files.createDirectory(Path.of(file + ".quorumgate"));
 
-        assertThatThrownBy(() -> read("# flags\n--persistence.file=" + file))
+        assertThatThrownBy(() -> readFlagsFile("# flags\n--persistence.file=" + file))
                 .hasMessageContaining("line 2: this looks like several flags");
     }
 
     @Test
-    void warnsOfAFlagInAVariable() throws InvalidConfigException {
+    void warnsAboutFlagInsideEnvironmentVariableValue() throws InvalidConfigException {
         assertThat(NodeConfigReader.read(List.of(), Map.of("QUORUMGATE_PERSISTENCE_FILE", "/pg --web.config.file=w"))
                         .warnings())
                 .singleElement()
@@ -90,23 +90,23 @@ class FlagsFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/x #2nd disk", "/x @more", "/x --web-enable"})
-    void warnsOfAnAmbiguousValue(String value) throws Exception {
-        assertThat(read("--storage.path=" + value).warnings())
+    void warnsAboutAmbiguousValue(String value) throws Exception {
+        assertThat(readFlagsFile("--storage.path=" + value).warnings())
                 .singleElement()
                 .asString()
                 .contains(value);
     }
 
     @Test
-    void rejectsAnOpenQuoteAndASingleDash() {
-        assertThatThrownBy(() -> read("--storage.path=\"/x"))
+    void rejectsUnclosedQuoteAndSingleDashFlag() {
+        assertThatThrownBy(() -> readFlagsFile("--storage.path=\"/x"))
                 .hasMessageContaining("line 1: the closing quote is missing");
-        assertThatThrownBy(() -> read("--storage.path=/x -web.config.file web.yml"))
+        assertThatThrownBy(() -> readFlagsFile("--storage.path=/x -web.config.file web.yml"))
                 .hasMessageContaining("unexpected argument");
     }
 
     @Test
-    void aSecondFlagDoesNotLeaveDataBehind() throws Exception {
+    void rejectsMidLineStoragePathThatWouldAbandonExistingData() throws Exception {
         List<String> file = List.of(
                 "@" + Files.writeString(directory.resolve("flags"), "--persistence.file=/pg --storage.path=/new"));
         Map<String, String> environment = Map.of("QUORUMGATE_STORAGE_PATH", directory.toString());
@@ -118,7 +118,7 @@ class FlagsFileTest {
                 .hasMessageContaining("line 1: --storage.path follows another flag");
     }
 
-    private NodeConfig read(String text) throws IOException, InvalidConfigException {
-        return NodeConfigReader.read(List.of("@" + Files.writeString(directory.resolve("flags"), text)), Map.of());
+    private NodeConfig readFlagsFile(String content) throws IOException, InvalidConfigException {
+        return NodeConfigReader.read(List.of("@" + Files.writeString(directory.resolve("flags"), content)), Map.of());
     }
 }

@@ -18,7 +18,7 @@ class LocalServiceTest {
     Path directory;
 
     @Test
-    void aMachineWithoutTheServiceHasNone() {
+    void returnsEmptyIfNoServiceIsInstalled() {
         assertThat(LocalService.of(Map.of("QUORUMGATE_CLUSTER_TLS_DIR", "/tls"), Machine.LOCAL))
                 .isEmpty();
     }
@@ -31,29 +31,29 @@ class LocalServiceTest {
             --cluster.node-id=b --cluster.initial-members=a=x:7000,b=y:7010,c=z:7020 | 7011
             --typo --admin.listen-address=:7001 --push.timeout=soon                  | 7001
             """)
-    void findsTheAdminPortDespiteMistakes(String flags, int port) throws IOException {
-        assertThat(service(flags, Map.of()))
+    void findsAdminPortDespiteInvalidFlags(String flags, int port) throws IOException {
+        assertThat(serviceWithFlags(flags, Map.of()))
                 .returns(port, LocalService::adminPort)
-                .returns(Optional.empty(), LocalService::tls);
+                .returns(Optional.empty(), LocalService::tlsFiles);
     }
 
     @Test
-    void usesTheCertificateOfTheMemberAndTheAuthorityOfTheAdminPort() throws IOException {
+    void usesMemberCertificateAndAdminPortCa() throws IOException {
         Map<String, String> variables = Map.of("QUORUMGATE_CLUSTER_TLS_DIR", "etc/tls");
         Path certificate = Path.of("/etc/tls/tls.crt");
         Path key = Path.of("/etc/tls/tls.key");
 
-        assertThat(service("", variables).tls())
+        assertThat(serviceWithFlags("", variables).tlsFiles())
                 .contains(new NodeConfig.TlsFiles(certificate, key, Path.of("/etc/tls/ca.crt")));
-        assertThat(service("--admin.tls-cert-file=/a --admin.tls-key-file=/b --admin.tls-ca-file=/c", variables)
-                        .tls())
+        assertThat(serviceWithFlags("--admin.tls-cert-file=/a --admin.tls-key-file=/b --admin.tls-ca-file=/c", variables)
+                        .tlsFiles())
                 .contains(new NodeConfig.TlsFiles(certificate, key, Path.of("/c")));
     }
 
-    private LocalService service(String flags, Map<String, String> variables) throws IOException {
+    private LocalService serviceWithFlags(String flags, Map<String, String> variables) throws IOException {
         Map<String, String> environment = new HashMap<>(variables);
         environment.put(
-                LocalService.VARIABLE,
+                LocalService.FLAGS_FILE_VARIABLE,
                 Files.writeString(directory.resolve("flags"), flags.replace(' ', '\n'))
                         .toString());
         return LocalService.of(environment, Machine.LOCAL).orElseThrow();

@@ -27,14 +27,14 @@ class NodeConfigReaderTest {
     private static final String MEMBERS = "n1=host1:9191:9292,n2=host2:9191,n3=[fd00::3]:9191";
 
     @Test
-    void needsNoFlags() throws InvalidConfigException {
-        NodeConfig config = read();
+    void usesDefaultsWithoutFlags() throws InvalidConfigException {
+        NodeConfig config = readConfig();
 
         assertThat(config.web().listenAddresses()).containsExactly(new ListenAddress("", 9091));
         assertThat(config.web().telemetryPath()).isEqualTo("/metrics");
         assertThat(config.web().routePrefix()).isEmpty();
         assertThat(config.storage()).isEqualTo(Path.of("./data"));
-        assertThat(config.cluster().isAlone()).isTrue();
+        assertThat(config.cluster().isStandalone()).isTrue();
         assertThat(config.cluster().self()).isEqualTo(new Member("n1", "127.0.0.1", 9191, 9192));
         assertThat(config.cluster().listenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9191));
         assertThat(config.cluster().adminListenAddress()).isEqualTo(new ListenAddress("127.0.0.1", 9192));
@@ -48,33 +48,33 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void aReturningMemberNeedsOneMoreFlag() throws InvalidConfigException {
-        NodeConfig.Cluster cluster = read(
+    void initialMemberRejoinsByAddingJoinFlag() throws InvalidConfigException {
+        NodeConfig.Cluster cluster = readConfig(
                         "--cluster.node-id=n2", "--cluster.initial-members=" + MEMBERS, "--cluster.join=host1:9292")
                 .cluster();
 
-        assertThat(cluster.join()).containsExactly("host1:9292");
+        assertThat(cluster.joinAddresses()).containsExactly("host1:9292");
         assertThat(cluster.self()).isEqualTo(new Member("n2", "host2", 9191, 9192));
         assertThat(cluster.listenAddress()).isEqualTo(new ListenAddress("host2", 9191));
-        assertThat(cluster.initialMembers().all()).containsExactly(cluster.self());
+        assertThat(cluster.initialMembers().members()).containsExactly(cluster.self());
     }
 
     @Test
-    void schedulesBackupsOnlyWithADirectory() throws InvalidConfigException {
-        assertThat(read().backups()).isEmpty();
-        assertThat(read("--backup.path=b").backups())
+    void schedulesBackupsOnlyIfBackupPathIsSet() throws InvalidConfigException {
+        assertThat(readConfig().backups()).isEmpty();
+        assertThat(readConfig("--backup.path=b").backups())
                 .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofHours(6), 28));
-        assertThat(read("--backup.path=b", "--backup.interval=1d", "--backup.keep=3")
+        assertThat(readConfig("--backup.path=b", "--backup.interval=1d", "--backup.keep=3")
                         .backups())
                 .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofDays(1), 3));
-        assertThat(read("--backup.keep=3").warnings())
+        assertThat(readConfig("--backup.keep=3").warnings())
                 .containsExactly("this node takes no backups, because --backup.path is not set");
-        assertThatThrownBy(() -> read("--backup.keep=0")).isInstanceOf(InvalidConfigException.class);
+        assertThatThrownBy(() -> readConfig("--backup.keep=0")).isInstanceOf(InvalidConfigException.class);
     }
 
     @Test
-    void acceptsEachFlag() throws InvalidConfigException {
-        NodeConfig config = read(
+    void mapsFlagsToConfigValues() throws InvalidConfigException {
+        NodeConfig config = readConfig(
                 "--web.listen-address=:80",
                 "--web.listen-address",
                 "[::1]:81",
@@ -147,7 +147,7 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void fallsBackToTheEnvironment() throws InvalidConfigException {
+    void unsetFlagsFallBackToEnvironmentVariables() throws InvalidConfigException {
         Map<String, String> environment = Map.of(
                 "QUORUMGATE_WEB_LISTEN_ADDRESS", ":1,:2",
                 "QUORUMGATE_PUSH_DISABLE_CONSISTENCY_CHECK", "true",
@@ -157,20 +157,20 @@ class NodeConfigReaderTest {
         NodeConfig config = NodeConfigReader.read(List.of("--storage.path=/from/flag"), environment);
 
         assertThat(config.web().listenAddresses()).containsExactly(new ListenAddress("", 1), new ListenAddress("", 2));
-        assertThat(config.push().checked()).isFalse();
+        assertThat(config.push().checksConsistency()).isFalse();
         assertThat(config.storage()).isEqualTo(Path.of("/from/flag"));
         assertThat(config.push().timeout()).isEqualTo(Duration.ofSeconds(6));
     }
 
     @Test
     void listensOnTheAddressInTheMemberList() throws InvalidConfigException {
-        NodeConfig.Cluster cluster = read("--cluster.node-id=n3", "--cluster.initial-members=" + MEMBERS)
+        NodeConfig.Cluster cluster = readConfig("--cluster.node-id=n3", "--cluster.initial-members=" + MEMBERS)
                 .cluster();
 
-        assertThat(cluster.isAlone()).isFalse();
+        assertThat(cluster.isStandalone()).isFalse();
         assertThat(cluster.self()).isEqualTo(new Member("n3", "fd00::3", 9191, 9192));
-        assertThat(cluster.initialMembers().all()).hasSize(3);
-        assertThat(cluster.initialMembers().canonical())
+        assertThat(cluster.initialMembers().members()).hasSize(3);
+        assertThat(cluster.initialMembers().toCanonicalString())
                 .isEqualTo("n1=host1:9191:9292,n2=host2:9191:9192,n3=[fd00::3]:9191:9192");
         assertThat(cluster.listenAddress()).isEqualTo(new ListenAddress("fd00::3", 9191));
         assertThat(cluster.adminListenAddress()).isEqualTo(new ListenAddress("fd00::3", 9192));
@@ -178,22 +178,22 @@ class NodeConfigReaderTest {
 
     @Test
     void ignoresTheOrderOfTheMemberList() throws InvalidConfigException {
-        NodeConfig.Cluster one =
-                read("--cluster.initial-members=n1=a:1:2,n2=b:1:2").cluster();
-        NodeConfig.Cluster other = read("--cluster.node-id=n2", "--cluster.initial-members=n2=b:1, n1=a:1")
+        NodeConfig.Cluster first =
+                readConfig("--cluster.initial-members=n1=a:1:2,n2=b:1:2").cluster();
+        NodeConfig.Cluster reordered = readConfig("--cluster.node-id=n2", "--cluster.initial-members=n2=b:1, n1=a:1")
                 .cluster();
 
-        assertThat(one.initialMembers().canonical())
-                .isEqualTo(other.initialMembers().canonical());
+        assertThat(first.initialMembers().toCanonicalString())
+                .isEqualTo(reordered.initialMembers().toCanonicalString());
     }
 
     @Test
-    void usesTheClustersTlsFilesForTheAdminPortByDefault() throws InvalidConfigException {
+    void adminPortUsesClusterTlsFilesByDefault() throws InvalidConfigException {
         String[] cluster = {"--cluster.tls-cert-file=c", "--cluster.tls-key-file=k", "--cluster.tls-ca-file=a"};
         NodeConfig.TlsFiles files = new NodeConfig.TlsFiles(Path.of("c"), Path.of("k"), Path.of("a"));
 
-        NodeConfig.Cluster shared = read(cluster).cluster();
-        NodeConfig.Cluster own = read(Stream.concat(
+        NodeConfig.Cluster shared = readConfig(cluster).cluster();
+        NodeConfig.Cluster separate = readConfig(Stream.concat(
                                 Stream.of(cluster),
                                 Stream.of("--admin.tls-cert-file=x", "--admin.tls-key-file=y", "--admin.tls-ca-file=z"))
                         .toArray(String[]::new))
@@ -201,9 +201,9 @@ class NodeConfigReaderTest {
 
         assertThat(shared.tls()).contains(files);
         assertThat(shared.adminTls()).contains(files);
-        assertThat(own.tls()).contains(files);
-        assertThat(own.adminTls()).contains(new NodeConfig.TlsFiles(Path.of("x"), Path.of("y"), Path.of("z")));
-        assertThat(read().cluster().tls()).isEmpty();
+        assertThat(separate.tls()).contains(files);
+        assertThat(separate.adminTls()).contains(new NodeConfig.TlsFiles(Path.of("x"), Path.of("y"), Path.of("z")));
+        assertThat(readConfig().cluster().tls()).isEmpty();
     }
 
     /**
@@ -211,12 +211,12 @@ class NodeConfigReaderTest {
      * TLS.
      */
     @Test
-    void refusesEmptyTlsFileNames() {
-        assertThatThrownBy(() -> read("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
+    void rejectsEmptyTlsFileNames() {
+        assertThatThrownBy(() -> readConfig("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
                 .hasMessageContaining("--cluster.tls-cert-file: also required");
     }
 
-    static Stream<Arguments> errors() {
+    static Stream<Arguments> invalidFlagCases() {
         return Stream.of(
                 arguments(
                         "--cluster.tls-cert-file=c --cluster.tls-ca-file=a",
@@ -305,16 +305,16 @@ class NodeConfigReaderTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("errors")
-    void explainsTheMistake(String arguments, String problem) {
-        assertThatThrownBy(() -> read(arguments.split(" ", -1)))
+    @MethodSource("invalidFlagCases")
+    void rejectsInvalidFlagWithSpecificMessage(String arguments, String problem) {
+        assertThatThrownBy(() -> readConfig(arguments.split(" ", -1)))
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessage(problem);
     }
 
     @Test
-    void reportsAllMistakesAtOnce() {
-        assertThatThrownBy(() -> read("--nonsense", "--log.level=loud", "--push.timeout=x"))
+    void reportsAllErrorsTogether() {
+        assertThatThrownBy(() -> readConfig("--nonsense", "--log.level=loud", "--push.timeout=x"))
                 .isInstanceOf(InvalidConfigException.class)
                 .message()
                 .hasLineCount(3);
@@ -330,8 +330,8 @@ class NodeConfigReaderTest {
                 "'' | pg/ | /pg",
                 "http://x | /a/b | /a/b",
             })
-    void prefixesRoutesAsTheOriginal(String externalUrl, String prefix, String expected) throws InvalidConfigException {
-        NodeConfig config = read("--web.external-url=" + externalUrl, "--web.route-prefix=" + prefix);
+    void derivesRoutePrefixLikePushgateway(String externalUrl, String prefix, String expected) throws InvalidConfigException {
+        NodeConfig config = readConfig("--web.external-url=" + externalUrl, "--web.route-prefix=" + prefix);
 
         assertThat(config.web().routePrefix()).isEqualTo(expected);
     }
@@ -349,9 +349,9 @@ class NodeConfigReaderTest {
         "example.org/pg, , /example.org/pg, 1",
         "example.org:9091/pg, , '', 1"
     })
-    void linksOnlyToACompleteExternalUrl(String url, String link, String prefix, int warnings)
+    void usesExternalUrlForLinksOnlyIfAbsolute(String url, String link, String prefix, int warnings)
             throws InvalidConfigException {
-        NodeConfig config = read("--web.external-url=" + url);
+        NodeConfig config = readConfig("--web.external-url=" + url);
 
         assertThat(config.web().externalUrl()).isEqualTo(Optional.ofNullable(link));
         assertThat(config.web().routePrefix()).isEqualTo(prefix);
@@ -360,22 +360,22 @@ class NodeConfigReaderTest {
 
     @Test
     void servesTheTelemetryPathAsGivenAndNormalized() throws InvalidConfigException {
-        assertThat(read("--web.telemetry-path=/m/").web().scrapePaths()).containsExactly("/m/", "/m");
+        assertThat(readConfig("--web.telemetry-path=/m/").web().scrapePaths()).containsExactly("/m/", "/m");
     }
 
     @Test
     void devNullMeansNoPersistenceFile() throws InvalidConfigException {
-        assertThat(read("--persistence.file=/dev/null").storage()).isEqualTo(read().storage());
+        assertThat(readConfig("--persistence.file=/dev/null").storage()).isEqualTo(readConfig().storage());
     }
 
     @Test
     void ignoresEmptyArguments() throws InvalidConfigException {
-        assertThat(read("", "--log.level=warn", "").log().level()).isEqualTo(NodeConfig.Log.Level.WARN);
+        assertThat(readConfig("", "--log.level=warn", "").log().level()).isEqualTo(NodeConfig.Log.Level.WARN);
     }
 
     @Test
-    void theAdvertisedAdminPortMayDiffer() throws InvalidConfigException {
-        NodeConfig.Cluster cluster = read(
+    void advertisedAdminPortMayDifferFromListenPort() throws InvalidConfigException {
+        NodeConfig.Cluster cluster = readConfig(
                         "--cluster.advertise-address=h1:9191",
                         "--admin.listen-address=0.0.0.0:9192",
                         "--admin.advertise-address=h1:19192")
@@ -386,8 +386,8 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void usesOneHostForBothPorts() {
-        assertThatThrownBy(() -> read("--cluster.advertise-address=h1:9191", "--admin.advertise-address=h2:9192"))
+    void rejectsDifferentAdvertisedHostsForRaftAndAdmin() {
+        assertThatThrownBy(() -> readConfig("--cluster.advertise-address=h1:9191", "--admin.advertise-address=h2:9192"))
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessage("--admin.advertise-address: expected the host of --cluster.advertise-address, 'h1', got"
                         + " 'h2:9192'");
@@ -396,7 +396,7 @@ class NodeConfigReaderTest {
     @Test
     void describesEachFlagInTheHelp() {
         for (Flag flag : Flag.all()) {
-            assertThat(FlagHelp.text()).contains(flag.flagName()).contains(flag.environmentVariable());
+            assertThat(FlagHelp.render()).contains(flag.flagName()).contains(flag.environmentVariable());
         }
     }
 
@@ -410,8 +410,8 @@ class NodeConfigReaderTest {
                 "--log.access=false | false",
                 "--log.access -- | true",
             })
-    void takesSwitchesInEachForm(String arguments, boolean access) throws InvalidConfigException {
-        assertThat(read(arguments.split(" ", -1)).log().access()).isEqualTo(access);
+    void acceptsAllBooleanFlagForms(String arguments, boolean access) throws InvalidConfigException {
+        assertThat(readConfig(arguments.split(" ", -1)).log().accessLogEnabled()).isEqualTo(access);
     }
 
     @Test
@@ -420,7 +420,7 @@ class NodeConfigReaderTest {
         Path outer = Files.writeString(
                 directory.resolve("outer"), "# a comment\n--storage.path\n/with a blank\n\n@" + inner);
 
-        NodeConfig config = read("@" + outer, "--log.format=json");
+        NodeConfig config = readConfig("@" + outer, "--log.format=json");
 
         assertThat(config.storage()).isEqualTo(Path.of("/with a blank"));
         assertThat(config.log())
@@ -428,27 +428,27 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void refusesFilesOfArgumentsThatCannotBeRead(@TempDir Path directory) throws IOException {
-        Path endless = directory.resolve("endless");
-        Files.writeString(endless, "@" + endless);
+    void rejectsMissingOrRecursiveFlagsFile(@TempDir Path directory) throws IOException {
+        Path selfIncluding = directory.resolve("endless");
+        Files.writeString(selfIncluding, "@" + selfIncluding);
 
-        assertThatThrownBy(() -> read("@" + endless, "@/nowhere"))
-                .hasMessageContaining("@" + endless + ": more than 100 flags files; does a file include itself?");
-        assertThatThrownBy(() -> read("@/nowhere")).hasMessage("@/nowhere: the flags file does not exist");
+        assertThatThrownBy(() -> readConfig("@" + selfIncluding, "@/nowhere"))
+                .hasMessageContaining("@" + selfIncluding + ": more than 100 flags files; does a file include itself?");
+        assertThatThrownBy(() -> readConfig("@/nowhere")).hasMessage("@/nowhere: the flags file does not exist");
     }
 
     @Test
-    void showsTheFlagsOfThePushgateway() throws InvalidConfigException {
-        Map<String, String> defaults = read().shownFlags().ofTheOriginal();
-        Map<String, String> given = read(
+    void exposesPushgatewayCompatibleFlagValues() throws InvalidConfigException {
+        Map<String, String> defaults = readConfig().displayFlags().pushgatewayFlags();
+        Map<String, String> given = readConfig(
                         "--web.listen-address=:1",
                         "--web.listen-address=[::1]:2",
                         "--web.external-url=http://x/pg/",
                         "--persistence.interval=90s",
                         "--web.enable-lifecycle",
                         "--storage.path=/s")
-                .shownFlags()
-                .ofTheOriginal();
+                .displayFlags()
+                .pushgatewayFlags();
 
         assertThat(defaults)
                 .containsExactly(
@@ -476,8 +476,8 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void showsAllFlagsOnRequest() throws InvalidConfigException {
-        assertThat(read("--limit.groups=5", "--storage.path=/s").shownFlags().all())
+    void fullFlagListIncludesExplicitAndDefaultValues() throws InvalidConfigException {
+        assertThat(readConfig("--limit.groups=5", "--storage.path=/s").displayFlags().valuesByName())
                 .containsEntry("limit.groups", "5")
                 .containsEntry("storage.path", "/s")
                 .containsEntry("push.timeout", "6s")
@@ -486,37 +486,37 @@ class NodeConfigReaderTest {
 
     @Test
     void warnsThatThePersistenceIntervalHasNoEffect() throws InvalidConfigException {
-        assertThat(read("--persistence.file=/var/lib/p").warnings()).isEmpty();
-        assertThat(read("--persistence.interval=1h").warnings())
+        assertThat(readConfig("--persistence.file=/var/lib/p").warnings()).isEmpty();
+        assertThat(readConfig("--persistence.interval=1h").warnings())
                 .singleElement()
                 .asString()
                 .startsWith("--persistence.interval has no effect");
     }
 
     @Test
-    void keepsNewDataBesideTheFileOfAPushgateway(@TempDir Path temp) throws Exception {
-        Path usual = temp.resolve("data");
-        Path beside = temp.resolve("pg.data.quorumgate");
-        Map<String, String> image = Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", usual.toString());
+    void defaultStoragePathIsNextToPersistenceFile(@TempDir Path temp) throws Exception {
+        Path defaultPath = temp.resolve("data");
+        Path siblingPath = temp.resolve("pg.data.quorumgate");
+        Map<String, String> environment = Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", defaultPath.toString());
         String flag = "--persistence.file=" + temp.resolve("pg.data");
 
-        assertThat(NodeConfigReader.read(List.of("--persistence.file="), image).storage())
-                .isEqualTo(usual);
-        assertThat(NodeConfigReader.read(List.of(flag), image).storage()).isEqualTo(beside);
-        assertThat(NodeConfigReader.read(List.of(flag), image).warnings()).isEmpty();
-        assertThat(NodeConfigReader.read(List.of(flag, "--storage.path=/s"), image)
+        assertThat(NodeConfigReader.read(List.of("--persistence.file="), environment).storage())
+                .isEqualTo(defaultPath);
+        assertThat(NodeConfigReader.read(List.of(flag), environment).storage()).isEqualTo(siblingPath);
+        assertThat(NodeConfigReader.read(List.of(flag), environment).warnings()).isEmpty();
+        assertThat(NodeConfigReader.read(List.of(flag, "--storage.path=/s"), environment)
                         .storage())
                 .isEqualTo(Path.of("/s"));
-        assertThat(NodeConfigReader.read(List.of("--persistence.file=" + temp), image)
+        assertThat(NodeConfigReader.read(List.of("--persistence.file=" + temp), environment)
                         .storage())
                 .isEqualTo(temp.resolve("quorumgate"));
 
-        Files.createFile(Files.createDirectory(usual).resolve("identity"));
-        assertThat(NodeConfigReader.read(List.of(flag), image).storage())
+        Files.createFile(Files.createDirectory(defaultPath).resolve("identity"));
+        assertThat(NodeConfigReader.read(List.of(flag), environment).storage())
                 .as("a folder of an earlier release")
-                .isEqualTo(usual);
-        Files.createFile(Files.createDirectory(beside).resolve("identity"));
-        assertThat(NodeConfigReader.read(List.of(flag), image).storage()).isEqualTo(beside);
+                .isEqualTo(defaultPath);
+        Files.createFile(Files.createDirectory(siblingPath).resolve("identity"));
+        assertThat(NodeConfigReader.read(List.of(flag), environment).storage()).isEqualTo(siblingPath);
     }
 
     @ParameterizedTest
@@ -533,8 +533,8 @@ class NodeConfigReaderTest {
             --web.cors.origin=https://(a    | --web.cors.origin: 'https://(a' is not a valid RE2 regular expression: missing closing )
             --web.cors.origin=(?!a).*       | is not a valid RE2 regular expression
             """)
-    void saysWhatToWriteInstead(String arguments, String advice) {
-        assertThatThrownBy(() -> read(arguments.split(" "))).hasMessageContaining(advice);
+    void suggestsFixForUnsupportedOrInvalidFlag(String arguments, String advice) {
+        assertThatThrownBy(() -> readConfig(arguments.split(" "))).hasMessageContaining(advice);
     }
 
     @Test
@@ -558,29 +558,29 @@ class NodeConfigReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"true", "True", "TRUE", "1", "t", "yes", "on", "true\r"})
-    void acceptsUsualSpellingsOfTrue(String text) throws InvalidConfigException {
+    void acceptsCommonSpellingsOfTrue(String text) throws InvalidConfigException {
         Map<String, String> environment =
                 Map.of("QUORUMGATE_WEB_ENABLE_ADMIN_API", text, "QUORUMGATE_LOG_LEVEL", "WARN");
 
         NodeConfig config = NodeConfigReader.read(List.of(), environment);
 
-        assertThat(config.web().adminApi()).isTrue();
+        assertThat(config.web().adminApiEnabled()).isTrue();
         assertThat(config.log().level()).isEqualTo(NodeConfig.Log.Level.WARN);
     }
 
-    private static NodeConfig read(String... arguments) throws InvalidConfigException {
+    private static NodeConfig readConfig(String... arguments) throws InvalidConfigException {
         return NodeConfigReader.read(Arrays.asList(arguments), Map.of());
     }
 
     @Test
-    void dropsThePasswordOfTheExternalUrl() throws InvalidConfigException {
-        assertThat(read("--web.external-url=https://ops:hunter2@example.org/pg").toString())
+    void stripsPasswordFromExternalUrl() throws InvalidConfigException {
+        assertThat(readConfig("--web.external-url=https://ops:hunter2@example.org/pg").toString())
                 .contains("https://example.org/pg")
                 .doesNotContain("hunter2");
     }
 
     @Test
-    void explainsTheMistakesOfAFileOfFlagsAndOfVariables() throws Exception {
+    void reportsLiteralQuotesMisspelledVariableAndMissingEquals() throws Exception {
         assertThat(NodeConfigReader.read(List.of("--backup.path=\"/backups\""), Map.of("QUORUMGATE_JAVA_OPT", "-Xmx1g"))
                         .warnings())
                 .containsExactly(

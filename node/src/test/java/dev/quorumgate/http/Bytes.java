@@ -25,7 +25,7 @@ public final class Bytes {
     }
 
     public static byte[] gzip(byte[] data) {
-        return written(out -> {
+        return toBytes(out -> {
             try (OutputStream gzip = new GZIPOutputStream(out)) {
                 gzip.write(data);
             }
@@ -37,7 +37,7 @@ public final class Bytes {
     }
 
     /** Returns the response body, decompressed according to its {@code Content-Encoding}. */
-    public static byte[] decoded(Reply reply) throws IOException {
+    public static byte[] decompressBody(Reply reply) throws IOException {
         return switch (reply.header("Content-Encoding")) {
             case "" -> reply.body();
             case "gzip" -> gunzip(reply.body());
@@ -47,22 +47,22 @@ public final class Bytes {
     }
 
     public static byte[] snappy(byte[] data) {
-        return written(out -> {
+        return toBytes(out -> {
             try (OutputStream snappy = new SnappyFramedOutputStream(out)) {
                 snappy.write(data);
             }
         });
     }
 
-    public static byte[] delimited(MetricFamily... families) {
-        return written(out -> {
+    public static byte[] encodeDelimited(MetricFamily... families) {
+        return toBytes(out -> {
             for (MetricFamily family : families) {
                 family.writeDelimitedTo(out);
             }
         });
     }
 
-    public static List<MetricFamily> families(byte[] delimited) throws IOException {
+    public static List<MetricFamily> parseFamilies(byte[] delimited) throws IOException {
         ByteArrayInputStream in = new ByteArrayInputStream(delimited);
         List<MetricFamily> families = new ArrayList<>();
         for (MetricFamily family = MetricFamily.parseDelimitedFrom(in);
@@ -74,21 +74,21 @@ public final class Bytes {
     }
 
     public static byte[] concat(byte[]... parts) {
-        return written(out -> {
+        return toBytes(out -> {
             for (byte[] part : parts) {
                 out.write(part);
             }
         });
     }
 
-    private interface Writing {
-        void to(OutputStream out) throws IOException;
+    private interface BodyWriter {
+        void writeTo(OutputStream out) throws IOException;
     }
 
-    private static byte[] written(Writing writing) {
+    private static byte[] toBytes(BodyWriter writer) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            writing.to(out);
+            writer.writeTo(out);
         } catch (IOException e) {
             throw new AssertionError("memory does not fail", e);
         }

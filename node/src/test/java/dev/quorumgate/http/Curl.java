@@ -18,11 +18,11 @@ public final class Curl {
     private Curl() {}
 
     public static Result get(TestServer server, String path, String... options) {
-        return ask(server, path, options);
+        return request(server, path, options);
     }
 
     /** Sends a request with curl, trusting only the test CA. */
-    public static Result ask(TestServer server, String path, String... options) {
+    public static Result request(TestServer server, String path, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "curl",
                 "-s",
@@ -36,24 +36,24 @@ public final class Curl {
     }
 
     /** Returns true if a TLS handshake succeeds with the given {@code openssl s_client} options. */
-    public static boolean handshake(TestServer server, String options) {
-        return client(server, options).exitCode() == 0;
+    public static boolean canHandshake(TestServer server, String options) {
+        return runOpensslClient(server, options).exitCode() == 0;
     }
 
     /** Returns the output of {@code openssl s_client} for a handshake with the given options. */
     public static String handshakeOutput(TestServer server, String options) {
-        return client(server, options).output();
+        return runOpensslClient(server, options).output();
     }
 
     /**
      * Returns the {@code openssl} handshake output, with the server certificate's subject normalized to the form
      * {@code CN=name}.
      */
-    public static String certificate(TestServer server) {
-        return client(server, "").output().replace(" = ", "=");
+    public static String describeCertificate(TestServer server) {
+        return runOpensslClient(server, "").output().replace(" = ", "=");
     }
 
-    private static Result client(TestServer server, String options) {
+    private static Result runOpensslClient(TestServer server, String options) {
         return run(List.of(
                 "bash",
                 "-c",

@@ -43,7 +43,7 @@ class ExamplesTest {
     private static final String INCONSISTENT = "pushed metrics are invalid or inconsistent with existing metrics: ";
     private static final String UNPARSABLE = "text format parsing error in line ";
 
-    private static final Map<String, byte[]> BODIES = bodies();
+    private static final Map<String, byte[]> BODIES = buildNamedBodies();
 
     private static TestServer checked;
     private static TestServer unchecked;
@@ -52,17 +52,17 @@ class ExamplesTest {
      * One example from {@code examples.txt}: requests with their expected responses, and the expected scrape
      * afterwards.
      */
-    record Row(int number, String mark, String title, List<String> requests, List<String> effect) {
+    record Example(int number, String tag, String title, List<String> requests, List<String> normalizeScrape) {
         @Override
         public String toString() {
-            return number + (mark.isEmpty() ? "" : " [" + mark + "]") + ": " + title;
+            return number + (tag.isEmpty() ? "" : " [" + tag + "]") + ": " + title;
         }
     }
 
     @BeforeAll
     static void start() throws IOException {
-        checked = TestServer.with().start();
-        unchecked = TestServer.with().unchecked().start();
+        checked = TestServer.builder().start();
+        unchecked = TestServer.builder().disableConsistencyCheck().start();
     }
 
     @AfterAll
@@ -72,65 +72,65 @@ class ExamplesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("rows")
-    void behavesAsTheOriginal(Row row) throws IOException {
-        TestServer server = row.mark.equals("unchecked") ? unchecked : checked;
+    @MethodSource("examples")
+    void matchesRecordedPushgatewayBehavior(Example example) throws IOException {
+        TestServer server = example.tag.equals("unchecked") ? unchecked : checked;
         server.log.clear();
 
-        for (String request : row.requests) {
-            ask(server, request);
+        for (String request : example.requests) {
+            sendAndAssertResponse(server, request);
         }
 
         String scrape = server.get("/metrics?collect[]=pushed").text();
-        assertThat(effect(scrape)).as("scrape: %s", scrape).isEqualTo(row.effect);
+        assertThat(normalizeScrape(scrape)).as("scrape: %s", scrape).isEqualTo(example.normalizeScrape);
     }
 
     @Test
-    void omitsNothingElse() throws IOException {
-        List<Integer> left = List.of(94, 95, 96, 97, 98, 100, 103);
+    void coversAllExampleNumbersExceptKnownExclusions() throws IOException {
+        List<Integer> excluded = List.of(94, 95, 96, 97, 98, 100, 103);
 
-        assertThat(rows().map(Row::number))
+        assertThat(examples().map(Example::number))
                 .containsExactlyElementsOf(IntStream.rangeClosed(1, 106)
                         .boxed()
-                        .filter(number -> !left.contains(number))
+                        .filter(number -> !excluded.contains(number))
                         .toList());
     }
 
-    static Stream<Row> rows() throws IOException {
+    static Stream<Example> examples() throws IOException {
         try (InputStream in = ExamplesTest.class.getResourceAsStream("examples.txt")) {
             String table = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return Stream.of(table.split("\n\n"))
                     .map(paragraph -> Arrays.asList(paragraph.split("\n")))
                     .filter(lines -> ROW.matcher(lines.get(0)).matches())
-                    .map(ExamplesTest::row);
+                    .map(ExamplesTest::parseExample);
         }
     }
 
-    private static Row row(List<String> lines) {
+    private static Example parseExample(List<String> lines) {
         Matcher head = ROW.matcher(lines.get(0));
         assertThat(head.matches()).as(lines.get(0)).isTrue();
         List<String> requests = new ArrayList<>();
-        List<String> effect = new ArrayList<>();
+        List<String> expectedScrape = new ArrayList<>();
         for (String line : lines.subList(1, lines.size())) {
-            (REQUEST.matcher(line).matches() ? requests : effect).add(line);
+            (REQUEST.matcher(line).matches() ? requests : expectedScrape).add(line);
         }
         assertThat(requests).as(lines.get(0)).isNotEmpty();
-        String mark = head.group(3) == null ? "" : head.group(3);
-        return new Row(Integer.parseInt(head.group(1)), mark, head.group(4), requests, effect);
+        String tag = head.group(3) == null ? "" : head.group(3);
+        return new Example(Integer.parseInt(head.group(1)), tag, head.group(4), requests, expectedScrape);
     }
 
-    private static void ask(TestServer server, String line) throws IOException {
+    private static void sendAndAssertResponse(TestServer server, String line) throws IOException {
         Matcher request = REQUEST.matcher(line);
         assertThat(request.matches()).as(line).isTrue();
-        List<String> sent = columns(request.group(3));
-        byte[] body = sent.isEmpty() ? new byte[0] : body(sent.get(0));
+        List<String> sent = splitColumns(request.group(3));
+        byte[] body = sent.isEmpty() ? new byte[0] : parseBody(sent.get(0));
         String[] headers = sent.stream().skip(1).toArray(String[]::new);
-        List<String> expected = columns(" |" + (request.group(5).startsWith(" |") ? " " : "") + request.group(5));
+        List<String> expected = splitColumns(" |" + (request.group(5).startsWith(" |") ? " " : "") + request.group(5));
 
-        Reply reply = server.ask(request.group(1), request.group(2), body, headers);
+        Reply reply = server.request(request.group(1), request.group(2), body, headers);
 
         assertThat(reply.status()).as("%s\n%s", line, reply).isEqualTo(Integer.parseInt(request.group(4)));
-        assertThat(reply.text()).as(line).matches(text(expected.get(0), reply.status()));
+        assertThat(reply.text()).as(line).matches(expectedBodyPattern(expected.get(0), reply.status()));
         for (String header : expected.subList(1, expected.size())) {
             String[] parts = header.split(": ", 2);
             assertThat(reply.header(parts[0])).as(parts[0]).isEqualTo(parts[1]);
@@ -142,7 +142,7 @@ class ExamplesTest {
     }
 
     /** Splits part of a request line into its pipe-separated columns. */
-    private static List<String> columns(String text) {
+    private static List<String> splitColumns(String text) {
         return text == null
                 ? List.of()
                 : Stream.of(text.substring(2).split(" \\|(?= |$)", -1))
@@ -150,7 +150,7 @@ class ExamplesTest {
                         .toList();
     }
 
-    private static byte[] body(String column) {
+    private static byte[] parseBody(String column) {
         if (BODIES.containsKey(column)) {
             return BODIES.get(column);
         }
@@ -166,23 +166,23 @@ class ExamplesTest {
      * Builds the pattern for an expected response body. An error body ends with a newline, and may have additional
      * explanatory lines.
      */
-    private static Pattern text(String column, int status) {
-        String whole = column.replaceFirst("^P", INCONSISTENT)
+    private static Pattern expectedBodyPattern(String column, int status) {
+        String expanded = column.replaceFirst("^P", INCONSISTENT)
                 .replaceFirst("^T(\\d+)", UNPARSABLE + "$1: ")
                 .replaceFirst("^T…", UNPARSABLE + "…");
-        String pattern = Stream.of(whole.split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
+        String pattern = Stream.of(expanded.split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
         return Pattern.compile(pattern + (status >= 400 ? "(\n.*)?\n" : ""), Pattern.DOTALL);
     }
 
     /** Converts a scrape to the notation of {@code examples.txt}, which replaces push times with command numbers. */
-    private static List<String> effect(String scrape) {
+    private static List<String> normalizeScrape(String scrape) {
         List<String> lines = new ArrayList<>();
         Map<String, Map<String, String>> times = new LinkedHashMap<>();
         for (String line : scrape.lines().toList()) {
             Matcher time = TIME.matcher(line);
             if (time.matches()) {
                 times.computeIfAbsent(time.group(2), labels -> new TreeMap<>())
-                        .put(time.group(1) == null ? "pushed" : "failed", command(time.group(3)));
+                        .put(time.group(1) == null ? "pushed" : "failed", toCommandNumber(time.group(3)));
             } else if (!line.matches("# (HELP|TYPE) push_(failure_)?time_seconds .*")) {
                 lines.add(line);
             }
@@ -192,12 +192,12 @@ class ExamplesTest {
         return lines;
     }
 
-    private static String command(String seconds) {
+    private static String toCommandNumber(String seconds) {
         double value = Double.parseDouble(seconds);
         return Long.toString(value == 0 ? 0 : (long) value - MemoryLog.FIRST_SECONDS + 1);
     }
 
-    private static Map<String, byte[]> bodies() {
+    private static Map<String, byte[]> buildNamedBodies() {
         byte[] text = Bytes.utf8("m 1\n");
         byte[] gzip = Bytes.gzip(text);
         MetricFamily counter = counter("c", 5).build();
@@ -206,21 +206,21 @@ class ExamplesTest {
                 .setType(MetricType.GAUGE)
                 .addMetric(Metric.newBuilder().setGauge(Gauge.newBuilder().setValue(6)))
                 .build();
-        byte[] delimited = Bytes.delimited(counter);
-        MetricFamily.Builder timed = counter("c", 5);
-        timed.getMetricBuilder(0).setTimestampMs(0);
+        byte[] delimited = Bytes.encodeDelimited(counter);
+        MetricFamily.Builder timestamped = counter("c", 5);
+        timestamped.getMetricBuilder(0).setTimestampMs(0);
         return Map.of(
                 "<gzip>", gzip,
                 "<gzip, last three bytes missing>", Arrays.copyOf(gzip, gzip.length - 3),
                 "<snappy>", Bytes.snappy(text),
                 "<counter c>", delimited,
                 "<counter c, last two bytes missing>", Arrays.copyOf(delimited, delimited.length - 2),
-                "<counter c, gauge c>", Bytes.delimited(counter, gauge),
-                "<counter c with timestamp 0>", Bytes.delimited(timed.build()),
-                "<counter 1 x>", Bytes.delimited(counter("1 x", 5).build()),
-                "<counter without a name>", Bytes.delimited(counter("", 5).build()),
+                "<counter c, gauge c>", Bytes.encodeDelimited(counter, gauge),
+                "<counter c with timestamp 0>", Bytes.encodeDelimited(timestamped.build()),
+                "<counter 1 x>", Bytes.encodeDelimited(counter("1 x", 5).build()),
+                "<counter without a name>", Bytes.encodeDelimited(counter("", 5).build()),
                 "<gauge with a counter inside>",
-                        Bytes.delimited(
+                        Bytes.encodeDelimited(
                                 counter.toBuilder().setType(MetricType.GAUGE).build()));
     }
 

@@ -11,29 +11,29 @@ class MembershipHeadersTest extends SharedServer {
     private static final String EXPECT_MEMBER = "Quorumgate-Expect: member";
 
     @AfterEach
-    void becomeAMemberAgain() {
+    void resetToClusterMember() {
         server.isSingleNode = false;
     }
 
     @Test
-    void aSingleNodeRefusesRequestsThatAreMeantForAMember() throws IOException {
+    void singleNodeRejectsRequestsThatExpectClusterMember() throws IOException {
         server.isSingleNode = true;
 
-        Reply push = server.ask("PUT", "/metrics/job/stray", "m 1\n", EXPECT_MEMBER);
+        Reply push = server.request("PUT", "/metrics/job/stray", "m 1\n", EXPECT_MEMBER);
 
         assertThat(push.status()).isEqualTo(503);
         assertThat(push.text()).contains("this is a single node");
         assertThat(server.get("/metrics").text()).doesNotContain("stray");
         for (String check : List.of("/-/ready", "/-/healthy?scope=process")) {
-            assertThat(server.ask("GET", check, "", EXPECT_MEMBER).status()).isEqualTo(503);
-            assertThat(server.ask("GET", check, "", "Quorumgate-Expect: any").status())
+            assertThat(server.request("GET", check, "", EXPECT_MEMBER).status()).isEqualTo(503);
+            assertThat(server.request("GET", check, "", "Quorumgate-Expect: any").status())
                     .isEqualTo(200);
         }
     }
 
     @Test
-    void aMemberAcceptsThemAndNamesItsCluster() throws IOException {
-        Reply ready = server.ask("GET", "/-/ready", "", EXPECT_MEMBER);
+    void memberAcceptsExpectHeaderAndReturnsClusterId() throws IOException {
+        Reply ready = server.request("GET", "/-/ready", "", EXPECT_MEMBER);
 
         assertThat(ready.status()).isEqualTo(200);
         assertThat(ready.header("Quorumgate-Cluster-Id")).isEqualTo("c-1");

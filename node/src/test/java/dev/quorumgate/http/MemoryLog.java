@@ -38,10 +38,10 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> new Thread(task, THREAD));
 
     private final List<Command> commands = new ArrayList<>();
-    private final List<Runnable> held = new ArrayList<>();
-    private final List<BooleanSupplier> heldWanted = new ArrayList<>();
-    private StateView groups = StateView.EMPTY;
-    private boolean holding;
+    private final List<Runnable> pending = new ArrayList<>();
+    private final List<BooleanSupplier> pendingWantedChecks = new ArrayList<>();
+    private StateView state = StateView.EMPTY;
+    private boolean holdingCommands;
     private boolean holdingReads;
     private Optional<RuntimeException> appendFailure = Optional.empty();
     private Optional<RuntimeException> readFailure = Optional.empty();
@@ -51,25 +51,25 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     private Optional<Supplier<Instant>> clock = Optional.empty();
 
     /** Timestamps subsequent commands with the given clock. */
-    public synchronized void useClock(Supplier<Instant> other) {
-        clock = Optional.of(other);
+    public synchronized void useClock(Supplier<Instant> newClock) {
+        clock = Optional.of(newClock);
     }
 
     /**
      * Applies subsequent commands with the given log format, which must not be older than the format of earlier
      * commands.
      */
-    public synchronized void useFormat(int other) {
-        format = other;
+    public synchronized void useFormat(int newFormat) {
+        format = newFormat;
     }
 
     /** Resets the state, the recorded commands, and all behavior that a test has configured. */
     public synchronized void clear() {
-        groups = StateView.EMPTY;
+        state = StateView.EMPTY;
         commands.clear();
-        held.clear();
-        heldWanted.clear();
-        holding = false;
+        pending.clear();
+        pendingWantedChecks.clear();
+        holdingCommands = false;
         holdingReads = false;
         appendFailure = Optional.empty();
         readFailure = Optional.empty();
@@ -80,14 +80,14 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     }
 
     /** Keeps subsequent commands and reads pending until {@link #release} is called. */
-    public synchronized void hold() {
-        holding = true;
+    public synchronized void holdCommandsAndReads() {
+        holdingCommands = true;
         holdingReads = true;
     }
 
     /** Keeps subsequent commands pending until {@link #release} is called. Reads are unaffected. */
     public synchronized void holdCommands() {
-        holding = true;
+        holdingCommands = true;
     }
 
     /**
@@ -95,22 +95,22 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
      * immediately.
      */
     public synchronized void release() {
-        holding = false;
+        holdingCommands = false;
         holdingReads = false;
-        held.forEach(thread::execute);
-        held.clear();
-        heldWanted.clear();
+        pending.forEach(thread::execute);
+        pending.clear();
+        pendingWantedChecks.clear();
     }
 
     /** Returns the number of pending commands and reads. */
-    public synchronized int heldCount() {
-        return held.size();
+    public synchronized int pendingCount() {
+        return pending.size();
     }
 
     /** Returns the number of pending commands that their callers have abandoned. */
-    public synchronized int unwantedCount() {
+    public synchronized int abandonedCount() {
         return (int)
-                heldWanted.stream().filter(wanted -> !wanted.getAsBoolean()).count();
+                pendingWantedChecks.stream().filter(wanted -> !wanted.getAsBoolean()).count();
     }
 
     /** Makes subsequent commands fail with the given exception. */
@@ -119,7 +119,7 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     }
 
     /** Completes subsequent commands with the given outcome, without applying them. */
-    public synchronized void answerWith(Outcome outcome) {
+    public synchronized void stubOutcome(Outcome outcome) {
         fixedOutcome = Optional.of(outcome);
     }
 
@@ -128,14 +128,14 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
         readFailure = Optional.of(failure);
     }
 
-    public synchronized void healReads() {
+    public synchronized void stopFailingReads() {
         readFailure = Optional.empty();
     }
 
     /** Returns all submitted commands, including failed commands, but excluding records of refused pushes. */
     public synchronized List<Command> commands() {
         return commands.stream()
-                .filter(command -> !(command instanceof Command.NoteRefusal))
+                .filter(command -> !(command instanceof Command.RecordRefusal))
                 .toList();
     }
 
@@ -148,7 +148,7 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
      * Returns the grouping keys of the submitted commands, which must all be pushes, push failures or single-group
      * deletions.
      */
-    public List<GroupingKey> keys() {
+    public List<GroupingKey> commandKeys() {
         return commands().stream().map(MemoryLog::keyOf).toList();
     }
 
@@ -163,12 +163,12 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     public synchronized CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
         commands.add(command instanceof Command.Request request ? request.command() : command);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        if (holding) {
-            heldWanted.add(isWanted);
+        if (holdingCommands) {
+            pendingWantedChecks.add(isWanted);
         }
-        whenLetGo(holding, () -> {
+        runOrDefer(holdingCommands, () -> {
             if (isWanted.getAsBoolean()) {
-                answer(command, outcome);
+                completeCommand(command, outcome);
             } else {
                 outcome.completeExceptionally(new CommandAbandonedException());
             }
@@ -177,20 +177,20 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
     }
 
     @Override
-    public synchronized CompletableFuture<StateView> linearizable() {
+    public synchronized CompletableFuture<StateView> readLinearizable() {
         CompletableFuture<StateView> view = new CompletableFuture<>();
-        whenLetGo(holdingReads, () -> answer(view));
+        runOrDefer(holdingReads, () -> completeRead(view));
         return view;
     }
 
     @Override
-    public synchronized Optional<Duration> sinceConfirmed() {
+    public synchronized Optional<Duration> timeSinceConfirmedRead() {
         return confirmed ? Optional.of(Duration.ZERO) : Optional.empty();
     }
 
     @Override
-    public synchronized StateView latest() {
-        return groups;
+    public synchronized StateView latestView() {
+        return state;
     }
 
     @Override
@@ -198,15 +198,15 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
         thread.shutdown();
     }
 
-    private void whenLetGo(boolean isHeld, Runnable action) {
-        if (isHeld) {
-            held.add(action);
+    private void runOrDefer(boolean shouldDefer, Runnable action) {
+        if (shouldDefer) {
+            pending.add(action);
         } else {
             action.run();
         }
     }
 
-    private void answer(Command command, CompletableFuture<Outcome> outcome) {
+    private void completeCommand(Command command, CompletableFuture<Outcome> outcome) {
         Outcome applied;
         synchronized (this) {
             if (appendFailure.isPresent()) {
@@ -217,30 +217,30 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
                 outcome.complete(fixedOutcome.get());
                 return;
             }
-            long index = groups.position().appliedIndex() + 1;
+            long index = state.position().appliedIndex() + 1;
             Instant time =
                     clock.map(Supplier::get).orElse(Instant.ofEpochSecond(FIRST_SECONDS + index - refusalCount()));
-            StateTransition step = LogTap.apply(
+            StateTransition transition = LogTap.apply(
                     this,
-                    groups,
+                    state,
                     new Batch(
                             index,
                             ChronoUnit.NANOS.between(Instant.EPOCH, time),
                             List.of(command),
                             format,
                             OptionalLong.of(Long.MAX_VALUE)));
-            groups = step.next();
-            applied = step.outcomes().get(0);
+            state = transition.next();
+            applied = transition.outcomes().get(0);
         }
         outcome.complete(applied);
     }
 
-    private void answer(CompletableFuture<StateView> view) {
+    private void completeRead(CompletableFuture<StateView> view) {
         Optional<RuntimeException> failure;
         StateView latest;
         synchronized (this) {
             failure = readFailure;
-            latest = groups;
+            latest = state;
             confirmed |= failure.isEmpty();
         }
         if (failure.isPresent()) {

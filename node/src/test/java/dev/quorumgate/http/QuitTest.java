@@ -13,27 +13,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuitTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "POST"})
-    void refusesUnlessAllowed(String method) throws IOException {
-        Reply reply = server.ask(method, "/-/quit", "");
+    void returns403UnlessLifecycleApiIsEnabled(String method) throws IOException {
+        Reply reply = server.request(method, "/-/quit", "");
 
         assertThat(reply.status()).isEqualTo(403);
         assertThat(reply.text()).isEqualTo("Lifecycle API is not enabled.\n--web.enable-lifecycle turns it on.");
-        assertThat(server.quits).hasValue(0);
+        assertThat(server.quitRequests).hasValue(0);
     }
 
     @Test
-    void quitsWhenAllowed() throws IOException {
-        try (TestServer mortal = TestServer.with().lifecycle().start()) {
-            assertThat(mortal.get("/-/quit").status()).isEqualTo(405);
-            assertThat(mortal.delete("/-/quit").status()).isEqualTo(405);
-            assertThat(mortal.quits).hasValue(0);
+    void shutsDownIfLifecycleApiIsEnabled() throws IOException {
+        try (TestServer stoppable = TestServer.builder().enableLifecycleApi().start()) {
+            assertThat(stoppable.get("/-/quit").status()).isEqualTo(405);
+            assertThat(stoppable.delete("/-/quit").status()).isEqualTo(405);
+            assertThat(stoppable.quitRequests).hasValue(0);
 
-            Reply reply = mortal.put("/-/quit", "");
+            Reply reply = stoppable.put("/-/quit", "");
 
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
             assertThat(reply.text()).isEqualTo("Requesting termination... Goodbye!");
-            await().untilAsserted(() -> assertThat(mortal.quits).hasValue(1)); // the response may arrive first
+            await().untilAsserted(() -> assertThat(stoppable.quitRequests).hasValue(1)); // the response may arrive first
         }
     }
 
@@ -57,9 +57,9 @@ class QuitTest extends SharedServer {
                 "/pg | POST    | /pg/-/quit | 403",
                 "/pg | OPTIONS | /pg/-/quit | 200 OPTIONS, POST, PUT",
             })
-    void answersOtherMethods(String prefix, String method, String path, String expected) throws IOException {
-        try (TestServer prefixed = TestServer.with().routePrefix(prefix).start()) {
-            Reply reply = prefixed.ask(method, path, "");
+    void handlesMethodsAndRoutePrefixLikePushgateway(String prefix, String method, String path, String expected) throws IOException {
+        try (TestServer prefixed = TestServer.builder().routePrefix(prefix).start()) {
+            Reply reply = prefixed.request(method, path, "");
 
             if (expected.equals("special")) {
                 assertThat(reply.status()).isEqualTo(405);

@@ -40,10 +40,10 @@ public final class RawConnection implements Closeable {
     }
 
     private RawConnection(InetSocketAddress from, InetSocketAddress server, int receiveBufferBytes) throws IOException {
-        this(connected(from, server, receiveBufferBytes));
+        this(connect(from, server, receiveBufferBytes));
     }
 
-    private static Socket connected(InetSocketAddress from, InetSocketAddress server, int receiveBufferBytes)
+    private static Socket connect(InetSocketAddress from, InetSocketAddress server, int receiveBufferBytes)
             throws IOException {
         Socket socket = new Socket();
         if (receiveBufferBytes > 0) {
@@ -65,7 +65,7 @@ public final class RawConnection implements Closeable {
         SslContextFactory.Client tls = new SslContextFactory.Client(true);
         tls.start();
         InetSocketAddress server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        Socket plain = connected(ANY_ADDRESS, server, 0);
+        Socket plain = connect(ANY_ADDRESS, server, 0);
         return new RawConnection(
                 tls.getSslContext().getSocketFactory().createSocket(plain, server.getHostString(), port, true));
     }
@@ -85,12 +85,12 @@ public final class RawConnection implements Closeable {
     }
 
     /** Opens a connection with a small receive buffer, so that the server's writes block until the test reads. */
-    public static RawConnection openNarrow(int port) throws IOException {
+    public static RawConnection openWithSmallBuffer(int port) throws IOException {
         return new RawConnection(ANY_ADDRESS, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 4096);
     }
 
     /** Formats a request head: the request line, a {@code Host} header, and the given header lines. */
-    public static String head(String method, String target, String... headers) {
+    public static String requestHead(String method, String target, String... headers) {
         StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: test\r\n");
         for (String header : headers) {
             head.append(header).append("\r\n");
@@ -109,7 +109,7 @@ public final class RawConnection implements Closeable {
     }
 
     /** Half-closes the connection. Responses can still be read. */
-    public void endSending() throws IOException {
+    public void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
 
@@ -119,12 +119,12 @@ public final class RawConnection implements Closeable {
     }
 
     /** Reads the response to a HEAD request, which has no body regardless of its headers. */
-    Reply receiveHead() throws IOException {
+    Reply receiveHeadResponse() throws IOException {
         return receive(false);
     }
 
     /** Returns true if response bytes can be read without blocking. */
-    public boolean isAnswered() {
+    public boolean hasResponse() {
         try {
             return in.available() > 0;
         } catch (IOException e) {
@@ -133,14 +133,14 @@ public final class RawConnection implements Closeable {
     }
 
     /** Waits for the first byte of a response, without consuming the byte. */
-    public void awaitAnswer() throws IOException {
+    public void awaitResponse() throws IOException {
         in.mark(1);
         assertThat(in.read()).isNotNegative();
         in.reset();
     }
 
     /** Blocks until the server closes the connection or sends a byte, and returns true if the connection was closed. */
-    public boolean isEnded() throws IOException {
+    public boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
         } catch (SocketException reset) {
@@ -160,41 +160,41 @@ public final class RawConnection implements Closeable {
     }
 
     private Reply receive(boolean hasBody) throws IOException {
-        String statusLine = line();
+        String statusLine = readLine();
         List<Reply.Header> headers = new ArrayList<>();
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
             headers.add(new Reply.Header(
                     line.substring(0, colon), line.substring(colon + 1).strip()));
         }
         Reply head = new Reply(statusLine, List.copyOf(headers), new byte[0]);
         boolean interim = head.status() < 200;
-        return hasBody && !interim && head.status() != 304 ? new Reply(statusLine, head.headers(), body(head)) : head;
+        return hasBody && !interim && head.status() != 304 ? new Reply(statusLine, head.headers(), readBody(head)) : head;
     }
 
-    private byte[] body(Reply head) throws IOException {
+    private byte[] readBody(Reply head) throws IOException {
         if (head.header("Transfer-Encoding").toLowerCase(Locale.ROOT).equals("chunked")) {
-            return chunks();
+            return readChunkedBody();
         }
         String length = head.header("Content-Length");
-        return length.isEmpty() ? in.readAllBytes() : exactly(Integer.parseInt(length));
+        return length.isEmpty() ? in.readAllBytes() : readFully(Integer.parseInt(length));
     }
 
-    private byte[] chunks() throws IOException {
+    private byte[] readChunkedBody() throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        for (int size = chunkSize(); size > 0; size = chunkSize()) {
-            body.writeBytes(exactly(size));
-            line();
+        for (int size = readChunkSize(); size > 0; size = readChunkSize()) {
+            body.writeBytes(readFully(size));
+            readLine();
         }
-        line();
+        readLine();
         return body.toByteArray();
     }
 
-    private int chunkSize() throws IOException {
-        return Integer.parseInt(line(), 16);
+    private int readChunkSize() throws IOException {
+        return Integer.parseInt(readLine(), 16);
     }
 
-    private byte[] exactly(int length) throws IOException {
+    private byte[] readFully(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException("the answer ends after " + bytes.length + " of " + length + " bytes");
@@ -202,7 +202,7 @@ public final class RawConnection implements Closeable {
         return bytes;
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {

@@ -60,15 +60,15 @@ public final class Reply {
     }
 
     /** Returns the body as a string, without the trailing newline of an error response. */
-    public String error() {
+    public String errorMessage() {
         return text().replaceFirst("\n$", "");
     }
 
     @Override
     public String toString() {
-        StringBuilder shown = new StringBuilder(statusLine);
+        StringBuilder builder = new StringBuilder(statusLine);
         headers.forEach(
-                header -> shown.append('\n').append(header.name()).append(": ").append(header.value()));
-        return shown.append("\n\n").append(text()).toString();
+                header -> builder.append('\n').append(header.name()).append(": ").append(header.value()));
+        return builder.append("\n\n").append(text()).toString();
     }
 }

@@ -25,8 +25,8 @@ class RoutesTest extends SharedServer {
             List.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "TRACE", "get", "BEFORE");
 
     @AfterEach
-    void becomeReadyAgain() {
-        server.readiness.ready();
+    void resetReadinessAndLeadership() {
+        server.readiness.markReady();
         server.leadership = () -> CompletableFuture.completedFuture(true);
     }
 
@@ -66,12 +66,12 @@ class RoutesTest extends SharedServer {
             /debug/pprof/                   |                            | 404 404 404 404 404 404 404 404 404 404
             /favicon.ico                    |                            | 404 404 404 404 404 404 404 404 404 404
             """)
-    void answersEachMethod(String path, String allow, String statuses) throws IOException {
+    void returnsExpectedStatusForEachPathAndMethod(String path, String allow, String statuses) throws IOException {
         String[] expected = statuses.split(" ", -1);
 
         for (int i = 0; i < METHODS.size(); i++) {
             String method = METHODS.get(i);
-            Reply reply = server.ask(method, path, "");
+            Reply reply = server.request(method, path, "");
             assertThat(reply.status()).as("%s %s", method, path).isEqualTo(Integer.parseInt(expected[i]));
             if (reply.status() == 405
                     || (method.equals("OPTIONS") && reply.status() == 200 && !path.startsWith("/api/v1/"))) {
@@ -87,11 +87,11 @@ class RoutesTest extends SharedServer {
     }
 
     @Test
-    void refusesWithTheTextOfThePushgateway() throws IOException {
+    void usesPushgatewayMessagesFor404And405() throws IOException {
         assertThat(server.get("/nope").text()).isEqualTo("404 page not found\n");
         assertThat(server.get("/metrics/job/a").text())
                 .isEqualTo("Method Not Allowed\nthe group is shown at GET /api/v2/groups/job/a\n");
-        assertThat(server.ask("OPTIONS", "/metrics", "").text()).isEmpty();
+        assertThat(server.request("OPTIONS", "/metrics", "").text()).isEmpty();
     }
 
     static Stream<Arguments> redirects() {
@@ -105,19 +105,19 @@ class RoutesTest extends SharedServer {
 
     @ParameterizedTest(name = "GET {0}")
     @MethodSource("redirects")
-    void sendsReadersOnToThePathWithoutItsTrailingSlash(String target, String location) throws IOException {
+    void redirectsGetToPathWithoutTrailingSlash(String target, String location) throws IOException {
         Reply reply = server.get(target);
 
         assertThat(reply.status()).isEqualTo(301);
         assertThat(reply.header("Location")).isEqualTo(location);
         assertThat(reply.body()).isEmpty();
         for (String method : List.of("PUT", "POST", "DELETE")) {
-            assertThat(server.ask(method, target, "").status()).as(method).isEqualTo(404);
+            assertThat(server.request(method, target, "").status()).as(method).isEqualTo(404);
         }
     }
 
     @Test
-    void refusesToRedirectALongQuery() throws IOException {
+    void returns414InsteadOfRedirectingLongQuery() throws IOException {
         Reply reply = server.get("/metrics/?" + "a".repeat(100_000));
 
         assertThat(reply.status()).isEqualTo(414);
@@ -125,13 +125,13 @@ class RoutesTest extends SharedServer {
     }
 
     @Test
-    void answersHeadLikeGetWithoutABody() throws IOException {
+    void headResponseMatchesGetWithoutBody() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         try (RawConnection connection = server.connect()) {
             for (String path : List.of("/metrics", "/-/healthy", "/", "/nope")) {
-                Reply head = connection.send(RawConnection.head("HEAD", path)).receiveHead();
-                Reply get = connection.send(RawConnection.head("GET", path)).receive();
+                Reply head = connection.send(RawConnection.requestHead("HEAD", path)).receiveHeadResponse();
+                Reply get = connection.send(RawConnection.requestHead("GET", path)).receive();
                 assertThat(head.statusLine()).isEqualTo(get.statusLine());
                 assertThat(head.header("Content-Type")).isEqualTo(get.header("Content-Type"));
                 assertThat(head.header("Content-Length")).as(path).isEqualTo(get.header("Content-Length"));
@@ -142,20 +142,20 @@ class RoutesTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(strings = {"/", "/status", "/a//b", "/a/*", "/.a/:b/~c"})
     void servesScrapesAtAnyTelemetryPath(String path) throws IOException {
-        try (TestServer moved = TestServer.with().telemetryPath(path).start()) {
-            assertThat(moved.get(path).text()).contains("# TYPE pushgateway_build_info gauge");
-            assertThat(moved.get("/a/c").status()).isEqualTo(404);
+        try (TestServer customServer = TestServer.builder().telemetryPath(path).start()) {
+            assertThat(customServer.get(path).text()).contains("# TYPE pushgateway_build_info gauge");
+            assertThat(customServer.get("/a/c").status()).isEqualTo(404);
         }
     }
 
     @Test
-    void movesScrapesToTheTelemetryPathButNotPushes() throws IOException {
-        try (TestServer moved = TestServer.with().telemetryPath("/telemetry").start()) {
-            assertThat(moved.get("/telemetry").status()).isEqualTo(200);
-            assertThat(moved.get("/telemetry/").header("Location")).isEqualTo("/telemetry");
-            assertThat(moved.get("/metrics").status()).isEqualTo(404);
-            assertThat(moved.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
-            assertThat(moved.put("/telemetry/job/a", "m 1\n").status()).isEqualTo(404);
+    void telemetryPathAppliesToScrapesButNotPushes() throws IOException {
+        try (TestServer customServer = TestServer.builder().telemetryPath("/telemetry").start()) {
+            assertThat(customServer.get("/telemetry").status()).isEqualTo(200);
+            assertThat(customServer.get("/telemetry/").header("Location")).isEqualTo("/telemetry");
+            assertThat(customServer.get("/metrics").status()).isEqualTo(404);
+            assertThat(customServer.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+            assertThat(customServer.put("/telemetry/job/a", "m 1\n").status()).isEqualTo(404);
         }
     }
 
@@ -175,15 +175,15 @@ class RoutesTest extends SharedServer {
             /pgx/metrics               | 404
             /pg/pg/metrics             | 404
             """)
-    void servesBelowThePrefixAlone(String path, int status) throws IOException {
-        try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
+    void servesOnlyPathsUnderRoutePrefix(String path, int status) throws IOException {
+        try (TestServer prefixed = TestServer.builder().routePrefix("/pg").start()) {
             assertThat(prefixed.get(path).status()).isEqualTo(status);
         }
     }
 
     @Test
-    void addsThePrefixToItsLinks() throws IOException {
-        try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
+    void addsRoutePrefixToLinksAndRedirects() throws IOException {
+        try (TestServer prefixed = TestServer.builder().routePrefix("/pg").start()) {
             assertThat(prefixed.get("/pg").header("Location")).isEqualTo("/pg/");
             assertThat(prefixed.get("/pg?a=b").header("Location")).isEqualTo("/pg/?a=b");
             assertThat(prefixed.get("/pg/metrics/").header("Location")).isEqualTo("/pg/metrics");
@@ -204,66 +204,66 @@ class RoutesTest extends SharedServer {
                 "''           | /a/b | http://test/a/b",
                 "''           | ''   | http://test",
             })
-    void linksToTheExternalUrl(String externalUrl, String prefix, String base) throws IOException {
-        try (TestServer reached =
-                TestServer.with().externalUrl(externalUrl).routePrefix(prefix).start()) {
-            assertThat(reached.get(prefix + "/").text()).contains("@- " + base + "/metrics/job/some_job<");
+    void linksUseExternalUrl(String externalUrl, String prefix, String base) throws IOException {
+        try (TestServer proxied =
+                TestServer.builder().externalUrl(externalUrl).routePrefix(prefix).start()) {
+            assertThat(proxied.get(prefix + "/").text()).contains("@- " + base + "/metrics/job/some_job<");
         }
     }
 
     @Test
-    void isHealthyButNotReadyWithoutAQuorum() throws IOException {
+    void isHealthyButNotReadyWithoutQuorum() throws IOException {
         server.log.failReads(new ReadUnavailableException("n2 and n3 do not answer"));
 
         assertThat(server.get("/-/healthy").text()).isEqualTo("OK");
-        assertRefusal(server.get("/-/ready"), "n2 and n3 do not answer\n");
+        assertUnavailable(server.get("/-/ready"), "n2 and n3 do not answer\n");
 
-        server.log.healReads();
+        server.log.stopFailingReads();
         assertThat(server.get("/-/ready").text()).isEqualTo("OK");
     }
 
     @Test
-    void isNotReadyWithoutAConfirmingMajority() throws IOException {
-        server.log.hold();
+    void isNotReadyIfQuorumConfirmationTimesOut() throws IOException {
+        server.log.holdCommandsAndReads();
 
         Reply reply = server.get("/-/ready");
 
-        assertRefusal(reply, "no majority has confirmed within 1000 ms that this node is up to date\n");
+        assertUnavailable(reply, "no majority has confirmed within 1000 ms that this node is up to date\n");
         server.log.release();
     }
 
     @Test
-    void isNeitherReadyNorLeaderWhileItStarts() throws IOException {
-        server.readiness.unready("this node waits for n2");
+    void isNeitherReadyNorLeaderDuringStartup() throws IOException {
+        server.readiness.markNotReady("this node waits for n2");
 
         assertThat(server.get("/-/healthy").status()).isEqualTo(200);
-        assertRefusal(server.get("/-/ready"), "this node waits for n2\n");
-        assertRefusal(server.get("/-/leader"), "this node waits for n2\n");
+        assertUnavailable(server.get("/-/ready"), "this node waits for n2\n");
+        assertUnavailable(server.get("/-/leader"), "this node waits for n2\n");
     }
 
     @Test
-    void isUnhealthyAfterAPermanentFailure() throws IOException {
-        try (TestServer broken = TestServer.with().start()) {
-            broken.readiness.unhealthy("the disk is gone");
+    void isUnhealthyAfterPermanentFailure() throws IOException {
+        try (TestServer broken = TestServer.builder().start()) {
+            broken.readiness.markUnhealthy("the disk is gone");
 
             for (String path : List.of("/-/healthy", "/-/ready", "/-/leader")) {
-                assertRefusal(broken.get(path), "the disk is gone\n");
+                assertUnavailable(broken.get(path), "the disk is gone\n");
             }
         }
     }
 
     @Test
-    void isLeaderOnlyWithAConfirmingMajority() throws IOException {
+    void reportsLeaderOnlyIfQuorumConfirms() throws IOException {
         assertThat(server.get("/-/leader").text()).isEqualTo("OK");
 
         server.leadership = () -> CompletableFuture.completedFuture(false);
-        assertRefusal(server.get("/-/leader"), "this node is not the leader\n");
+        assertUnavailable(server.get("/-/leader"), "this node is not the leader\n");
 
         server.leadership = () -> CompletableFuture.failedFuture(new ReadUnavailableException("n2 does not answer"));
-        assertRefusal(server.get("/-/leader"), "n2 does not answer\n");
+        assertUnavailable(server.get("/-/leader"), "n2 does not answer\n");
 
         server.leadership = CompletableFuture::new;
-        assertRefusal(
+        assertUnavailable(
                 server.get("/-/leader"), "no majority has confirmed within 1000 ms that this node is the leader\n");
     }
 
@@ -278,7 +278,7 @@ class RoutesTest extends SharedServer {
             /metrics//job/a               | 404 | did you mean /metrics/job/a?
             /api/v1/write                 | 404 | remote write is not supported; text goes to /metrics/job/JOB, then /NAME/VALUE for each further label
             """)
-    void tellsWhereAPushGoes(String path, int status, String hint) throws IOException {
+    void pushToWrongPathReturnsHintWithCorrectPath(String path, int status, String hint) throws IOException {
         Reply reply = server.post(path, "m 1\n");
 
         assertThat(reply.status()).isEqualTo(status);
@@ -286,15 +286,15 @@ class RoutesTest extends SharedServer {
     }
 
     @Test
-    void givesNoPushHintForOtherPaths() throws IOException {
+    void omitsPushHintForUnrelatedRequests() throws IOException {
         for (String path : List.of("/-/healthy", "/api/v1/admin/wipe", "/static/page.css")) {
             assertThat(server.post(path, "").text().lines()).as(path).hasSize(1);
         }
         assertThat(server.delete("/metrics").text().lines()).hasSize(1);
     }
 
-    private static void assertRefusal(Reply reply, String text) {
+    private static void assertUnavailable(Reply reply, String message) {
         assertThat(reply.status()).isEqualTo(503);
-        assertThat(reply.text()).isEqualTo(text);
+        assertThat(reply.text()).isEqualTo(message);
     }
 }

@@ -14,7 +14,7 @@ public abstract class SharedServer {
 
     @BeforeAll
     static void start() throws IOException {
-        server = TestServer.with().start();
+        server = TestServer.builder().start();
     }
 
     @AfterAll
@@ -23,7 +23,7 @@ public abstract class SharedServer {
     }
 
     @BeforeEach
-    void forgetGroups() {
+    void clearState() {
         server.log.clear();
     }
 }

@@ -43,7 +43,7 @@ public final class TestCertificates {
             openssl rsa -in rsa.key -aes256 -passout pass:secret -traditional -out encrypted1.key
             """;
 
-    private static final Path DIRECTORY = made();
+    private static final Path DIRECTORY = generateCertificates();
 
     private TestCertificates() {}
 
@@ -56,11 +56,11 @@ public final class TestCertificates {
     }
 
     /** Returns a {@code tls_server_config} YAML section that uses the named certificate and its key. */
-    public static String server(String name) {
+    public static String serverTlsConfig(String name) {
         return "tls_server_config:\n  cert_file: " + certificate(name) + "\n  key_file: " + key(name) + "\n";
     }
 
-    private static Path made() {
+    private static Path generateCertificates() {
         try {
             Path directory = Files.createTempDirectory("certificates");
             directory.toFile().deleteOnExit();

@@ -72,7 +72,7 @@ public final class TestServer implements AutoCloseable {
                     new Member("n3", "fd00::3", 9191, 9192)),
             List.of());
     /** The cluster configuration according to the Raft log, in which member n2 has a new address. */
-    public static final ClusterConfiguration ADDRESSES = new ClusterConfiguration(
+    public static final ClusterConfiguration RAFT_CONFIGURATION = new ClusterConfiguration(
             1, List.of(new Member(NODE, "host1", 9191, 9192), new Member("n2", "moved", 9191, 9192)), List.of());
 
     public static final Instant STARTED_AT = Instant.parse("2026-05-27T10:00:00.123456789Z");
@@ -81,7 +81,7 @@ public final class TestServer implements AutoCloseable {
     public final MemoryLog log = new MemoryLog();
     public final Readiness readiness = new Readiness();
     public volatile Optional<RaftStatus> status =
-            Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.of("n2"), 7, 41, 40, -1, ADDRESSES));
+            Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.of("n2"), 7, 41, 40, -1, RAFT_CONFIGURATION));
     /** The status report of this node. */
     public volatile NodeReport report = SampleReport.of(NODE).build();
     /** The cluster view, with the status reports of all reachable members. */
@@ -94,7 +94,7 @@ public final class TestServer implements AutoCloseable {
     volatile Supplier<CompletableFuture<Boolean>> leadership = () -> CompletableFuture.completedFuture(true);
 
     /** The number of shutdown requests received. */
-    final AtomicInteger quits = new AtomicInteger();
+    final AtomicInteger quitRequests = new AtomicInteger();
 
     public final NodeServices services;
     private final NodeApi api;
@@ -113,25 +113,25 @@ public final class TestServer implements AutoCloseable {
 
     public final ReadMemoryBudget readMemory = new ReadMemoryBudget(new HeapBudgets(64 << 20));
 
-    private TestServer(Setup setup) throws IOException {
-        readiness.ready();
+    private TestServer(Builder builder) throws IOException {
+        readiness.markReady();
         BuildInfo build = new BuildInfo("test");
-        metrics = new NodeMetrics(build, setup.instance);
-        metrics.showJobs(() -> JobProblems.of(log.latest(), Instant.now()));
-        memory = new MemoryBudget(setup.bodyMemory, 2 * setup.bodyMemory);
-        CommandAppender appender = new CommandAppender(log, setup.pauses, setup.held);
+        metrics = new NodeMetrics(build, builder.instance);
+        metrics.registerJobMetrics(() -> JobProblems.of(log.latestView(), Instant.now()));
+        memory = new MemoryBudget(builder.bodyMemory, 2 * builder.bodyMemory);
+        CommandAppender appender = new CommandAppender(log, builder.pauseDetector, builder.lateThreshold);
         NodeConfig.Push push = new NodeConfig.Push(
-                setup.checked,
-                setup.utf8Names,
-                setup.dropsTimestamps,
+                builder.checked,
+                builder.utf8Names,
+                builder.dropsTimestamps,
                 BODY_BYTES_MAX,
                 2 * BODY_BYTES_MAX,
                 Duration.ofSeconds(15));
-        PushSettings settings = PushSettings.of(push, setup.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20));
+        PushSettings settings = PushSettings.of(push, builder.limits, new NodeConfig.Otlp(Optional.empty(), 16 << 20));
         services = new NodeServices(
                 NODE,
                 new PushService(settings, log, appender, memory, Optional.of(new PushMonitor(metrics, refusals, NODE))),
-                new DeletionService(appender, settings.rules(), setup.adminApi, () -> Long.MAX_VALUE),
+                new DeletionService(appender, settings.rules(), builder.adminApi, () -> Long.MAX_VALUE),
                 log,
                 () -> leadership.get(),
                 readiness,
@@ -145,29 +145,29 @@ public final class TestServer implements AutoCloseable {
                         Optional::empty,
                         () -> report,
                         () -> pushesRefused,
-                        () -> CompletableFuture.completedFuture(survey())),
-                setup.maxStaleness,
+                        () -> CompletableFuture.completedFuture(collectClusterView())),
+                builder.maxStaleness,
                 readMemory,
-                quits::incrementAndGet);
-        queue = setup.queue;
+                quitRequests::incrementAndGet);
+        queue = builder.queue;
         bodies = new RequestBodies(
                 new BodyLimit(BODY_BYTES_MAX, false),
-                setup.arrivingMemory,
-                new RequestBodies.Pace(setup.grace, setup.bytesPerSecond, setup.slowAfter));
+                builder.inboundBodyMemory,
+                new RequestBodies.MinDataRate(builder.grace, builder.bytesPerSecond, builder.slowAfter));
         NodeConfig.Web web = new NodeConfig.Web(
-                List.of(new ListenAddress(setup.host, 0)),
+                List.of(new ListenAddress(builder.host, 0)),
                 false,
                 Optional.empty(),
-                setup.publicHealth,
-                setup.trustedProxies,
-                setup.corsOrigins,
-                Optional.of(setup.externalUrl).filter(url -> !url.isEmpty()),
+                builder.publicHealth,
+                builder.trustedProxies,
+                builder.corsOrigins,
+                Optional.of(builder.externalUrl).filter(url -> !url.isEmpty()),
                 Optional.empty(),
-                setup.telemetryPath,
-                setup.routePrefix,
-                setup.lifecycle,
-                setup.adminApi);
-        webConfig = WebConfigFile.open(setup.webConfig);
+                builder.telemetryPath,
+                builder.routePrefix,
+                builder.lifecycle,
+                builder.adminApi);
+        webConfig = WebConfigFile.open(builder.webConfig);
         api = new NodeApi(
                 services,
                 web,
@@ -176,36 +176,36 @@ public final class TestServer implements AutoCloseable {
                         queue,
                         headers,
                         bodies,
-                        setup.scrapes,
-                        new ServerLimits.Connections(10_000, setup.restingMax, 12 << 10, setup.idleTimeout)));
+                        builder.scrapes,
+                        new ServerLimits.Connections(10_000, builder.keepAliveConnectionsMax, 12 << 10, builder.idleTimeout)));
         server = api.serve();
     }
 
     /** Returns {@link #view}, with the refused pushes added to this node's report if the report is present. */
-    private ClusterView survey() {
+    private ClusterView collectClusterView() {
         Map<NodeId, NodeReport> reports = new TreeMap<>(view.reports());
-        reports.computeIfPresent(report.self().id(), (id, own) -> own.withRefusedPushes(refusals.entries()));
-        return new ClusterView(view.configuration(), reports, view.silent());
+        reports.computeIfPresent(report.self().id(), (id, localReport) -> localReport.withRefusedPushes(refusals.entries()));
+        return new ClusterView(view.configuration(), reports, view.unreachable());
     }
 
     /**
      * Timestamps pushes with the system clock, and includes this node's report in the cluster view. Tests of jobs and
      * the trash need both.
      */
-    public TestServer live() {
+    public TestServer useRealTime() {
         log.useClock(Instant::now);
         view = new ClusterView(SampleReport.MEMBERS, Map.of(report.self().id(), report), Map.of());
         return this;
     }
 
     /** Starts a second HTTP server with the same API and one additional GET route. */
-    public HttpServer serveWith(String path, Handler handler) throws IOException {
+    public HttpServer serveWithExtraRoute(String path, Handler handler) throws IOException {
         return HttpServer.start(
                 config -> {
                     api.register(config);
                     config.routes.get(path, handler);
                 },
-                NodeConfig.Web.on(List.of(new ListenAddress("localhost", 0))),
+                NodeConfig.Web.withDefaults(List.of(new ListenAddress("localhost", 0))),
                 WebConfigFile.open(Optional.empty()),
                 ServerLimits.of(HeapBudgets.ofThisProcess(), BODY_BYTES_MAX, false));
     }
@@ -216,7 +216,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Creates an admin service for this node, which supports only the RPCs for groups and rules. */
-    public AdminEndpoint admin(RpcChannels channels) {
+    public AdminEndpoint createAdminEndpoint(RpcChannels channels) {
         return new AdminEndpoint(
                 new FakeCluster(),
                 new UnchangingMembership(),
@@ -225,7 +225,7 @@ public final class TestServer implements AutoCloseable {
                 new CommandAppender(log),
                 services.pushes(),
                 services.deletions(),
-                refusals.tally(),
+                refusals.countsByJob(),
                 (out, allowStale) -> fail("no backups"),
                 () -> fail("no diagnostics"),
                 List.of());
@@ -244,12 +244,12 @@ public final class TestServer implements AutoCloseable {
                 .toList();
     }
 
-    public int connections() {
-        return server.connections();
+    public int connectionCount() {
+        return server.connectionCount();
     }
 
     /** A builder for a test server with non-default settings. */
-    public static final class Setup {
+    public static final class Builder {
         private boolean checked = true;
         private boolean utf8Names;
         private boolean lifecycle;
@@ -267,60 +267,60 @@ public final class TestServer implements AutoCloseable {
         private Optional<String> instance = Optional.empty();
         private String host = "localhost";
         private long bodyMemory = 64L << 20;
-        private long arrivingMemory = bodyMemory / 4;
-        private Duration grace = RequestBodies.Pace.DEFAULT.grace();
-        private long bytesPerSecond = RequestBodies.Pace.DEFAULT.bytesPerSecond();
-        private Duration slowAfter = RequestBodies.Pace.DEFAULT.slowAfter();
+        private long inboundBodyMemory = bodyMemory / 4;
+        private Duration grace = RequestBodies.MinDataRate.DEFAULT.grace();
+        private long bytesPerSecond = RequestBodies.MinDataRate.DEFAULT.bytesPerSecond();
+        private Duration slowAfter = RequestBodies.MinDataRate.DEFAULT.lagMax();
         private ResponseLimiter scrapes =
-                new ResponseLimiter(ServerLimits.SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
+                new ResponseLimiter(ServerLimits.SCRAPES_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "scrapes");
         private Duration idleTimeout = ServerLimits.IDLE_TIMEOUT;
-        private int restingMax = 5000;
+        private int keepAliveConnectionsMax = 5000;
         private PushQueue queue = new PushQueue(64 << 20, ServerLimits.PUSHES_WAITING_MAX);
-        private PauseDetector pauses = PauseDetector.ofThisProcess();
-        private Duration held = CommandAppender.HELD;
+        private PauseDetector pauseDetector = PauseDetector.ofThisProcess();
+        private Duration lateThreshold = CommandAppender.DELAY_THRESHOLD;
 
-        public Setup unchecked() {
+        public Builder disableConsistencyCheck() {
             checked = false;
             return this;
         }
 
-        public Setup utf8Names() {
+        public Builder enableUtf8Names() {
             utf8Names = true;
             return this;
         }
 
-        public Setup lifecycle() {
+        public Builder enableLifecycleApi() {
             lifecycle = true;
             return this;
         }
 
-        public Setup adminApi() {
+        public Builder enableAdminApi() {
             adminApi = true;
             return this;
         }
 
-        public Setup limits(NodeConfig.Limits most) {
-            limits = most;
+        public Builder limits(NodeConfig.Limits newLimits) {
+            limits = newLimits;
             return this;
         }
 
-        public Setup maxStaleness(Duration duration) {
+        public Builder maxStaleness(Duration duration) {
             maxStaleness = duration;
             return this;
         }
 
-        Setup telemetryPath(String path) {
+        Builder telemetryPath(String path) {
             telemetryPath = path;
             return this;
         }
 
-        public Setup routePrefix(String prefix) {
+        public Builder routePrefix(String prefix) {
             routePrefix = prefix;
             return this;
         }
 
         /** Sets the external URL, which must not end with a slash. An empty string means no external URL. */
-        public Setup externalUrl(String url) {
+        public Builder externalUrl(String url) {
             externalUrl = url;
             return this;
         }
@@ -329,49 +329,49 @@ public final class TestServer implements AutoCloseable {
          * Sets the web configuration file for TLS, basic auth and similar settings. The file is reloaded on change, as
          * in a real node.
          */
-        public Setup webConfig(Path file) {
+        public Builder webConfig(Path file) {
             webConfig = Optional.of(file);
             return this;
         }
 
-        public Setup restingMax(int connections) {
-            restingMax = connections;
+        public Builder keepAliveConnectionsMax(int connections) {
+            keepAliveConnectionsMax = connections;
             return this;
         }
 
-        public Setup dropsTimestamps() {
+        public Builder dropsTimestamps() {
             dropsTimestamps = true;
             return this;
         }
 
-        public Setup trustedProxies(AddressRange... proxies) {
+        public Builder trustedProxies(AddressRange... proxies) {
             trustedProxies = List.of(proxies);
             return this;
         }
 
-        public Setup corsOrigin(String pattern) {
+        public Builder corsOrigin(String pattern) {
             corsOrigins = Optional.of(AllowedOrigins.parse(pattern));
             return this;
         }
 
-        public Setup publicHealth() {
+        public Builder publicHealthChecks() {
             publicHealth = true;
             return this;
         }
 
         /** Sets the {@code instance} label, which distinguishes the node metrics of cluster members. */
-        public Setup instance(String name) {
+        public Builder instanceLabel(String name) {
             instance = Optional.of(name);
             return this;
         }
 
-        public Setup host(String address) {
+        public Builder host(String address) {
             host = address;
             return this;
         }
 
         /** Processes one push at a time, and queues up to {@code waitingMax} more pushes. */
-        public Setup oneAtATime(int waitingMax) {
+        public Builder serialPushQueue(int waitingMax) {
             queue = new PushQueue(1, waitingMax);
             return this;
         }
@@ -380,52 +380,52 @@ public final class TestServer implements AutoCloseable {
          * Sets the memory budget shared by all request bodies, and allows a quarter as much for partially received
          * bodies.
          */
-        public Setup bodyMemory(long bytes) {
+        public Builder bodyMemory(long bytes) {
             bodyMemory = bytes;
-            return arrivingMemory(bytes / 4);
+            return inboundBodyMemory(bytes / 4);
         }
 
         /** Sets the memory budget for partially received request bodies. */
-        public Setup arrivingMemory(long bytes) {
-            arrivingMemory = bytes;
+        public Builder inboundBodyMemory(long bytes) {
+            inboundBodyMemory = bytes;
             return this;
         }
 
         /** Sets the minimum rate at which a request body must arrive after the grace period. */
-        public Setup pace(Duration time, long bytes) {
-            grace = time;
-            bytesPerSecond = bytes;
+        public Builder minBodyRate(Duration gracePeriod, long minBytesPerSecond) {
+            grace = gracePeriod;
+            bytesPerSecond = minBytesPerSecond;
             return this;
         }
 
         /** Sets how far a request body may lag behind the minimum rate before it may be rejected to free memory. */
-        public Setup slowAfter(Duration time) {
+        public Builder slowBodyThreshold(Duration time) {
             slowAfter = time;
             return this;
         }
 
         /** Sets the maximum number of concurrent scrapes, and the time after which a slow scrape may be aborted. */
-        public Setup scrapes(int atOnce, Duration maxWait) {
-            scrapes = new ResponseLimiter(atOnce, maxWait, "scrapes");
+        public Builder limitScrapes(int concurrencyMax, Duration maxWait) {
+            scrapes = new ResponseLimiter(concurrencyMax, maxWait, "scrapes");
             return this;
         }
 
-        public Setup idleTimeout(Duration timeout) {
+        public Builder idleTimeout(Duration timeout) {
             idleTimeout = timeout;
             return this;
         }
 
         /** Sets the detector that reports whether this process has just resumed from a pause. */
-        public Setup pauses(PauseDetector watch) {
-            pauses = watch;
+        public Builder pauseDetector(PauseDetector detector) {
+            pauseDetector = detector;
             return this;
         }
 
         /**
          * Sets how long a request must wait for the log before a client disconnect causes the request to be dropped.
          */
-        public Setup held(Duration time) {
-            held = time;
+        public Builder lateRequestThreshold(Duration time) {
+            lateThreshold = time;
             return this;
         }
 
@@ -434,8 +434,8 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    public static Setup with() {
-        return new Setup();
+    public static Builder builder() {
+        return new Builder();
     }
 
     public int port() {
@@ -447,13 +447,13 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Sends a request over a new connection, adding a {@code Content-Length} header for the body. */
-    public Reply ask(String method, String target, byte[] body, String... headers) throws IOException {
+    public Reply request(String method, String target, byte[] body, String... headers) throws IOException {
         List<String> lines = new ArrayList<>(Arrays.asList(headers));
         if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
             lines.add("Content-Length: " + body.length);
         }
         try (RawConnection connection = connect()) {
-            return ask(connection, method, target, body, lines);
+            return request(connection, method, target, body, lines);
         }
     }
 
@@ -461,35 +461,35 @@ public final class TestServer implements AutoCloseable {
     public Reply putFrom(int n, String target, String body) throws IOException {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         try (RawConnection connection = RawConnection.openFrom(n, port())) {
-            return ask(connection, "PUT", target, bytes, List.of("Content-Length: " + bytes.length));
+            return request(connection, "PUT", target, bytes, List.of("Content-Length: " + bytes.length));
         }
     }
 
-    private static Reply ask(RawConnection connection, String method, String target, byte[] body, List<String> headers)
+    private static Reply request(RawConnection connection, String method, String target, byte[] body, List<String> headers)
             throws IOException {
-        connection.send(RawConnection.head(method, target, headers.toArray(String[]::new)));
+        connection.send(RawConnection.requestHead(method, target, headers.toArray(String[]::new)));
         connection.send(body);
-        return method.equals("HEAD") ? connection.receiveHead() : connection.receive();
+        return method.equals("HEAD") ? connection.receiveHeadResponse() : connection.receive();
     }
 
-    public Reply ask(String method, String target, String body, String... headers) throws IOException {
-        return ask(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
+    public Reply request(String method, String target, String body, String... headers) throws IOException {
+        return request(method, target, body.getBytes(StandardCharsets.UTF_8), headers);
     }
 
     public Reply get(String target, String... headers) throws IOException {
-        return ask("GET", target, "", headers);
+        return request("GET", target, "", headers);
     }
 
     public Reply put(String target, String body, String... headers) throws IOException {
-        return ask("PUT", target, body, headers);
+        return request("PUT", target, body, headers);
     }
 
     public Reply post(String target, String body, String... headers) throws IOException {
-        return ask("POST", target, body, headers);
+        return request("POST", target, body, headers);
     }
 
     public Reply delete(String target, String... headers) throws IOException {
-        return ask("DELETE", target, "", headers);
+        return request("DELETE", target, "", headers);
     }
 
     /** Stops only the HTTP server, and leaves the in-memory log open. */
@@ -504,7 +504,7 @@ public final class TestServer implements AutoCloseable {
         log.close();
     }
 
-    public TestServer rules(String yaml) {
+    public TestServer applyRules(String yaml) {
         log.append(TestRules.set(yaml)).join();
         return this;
     }

@@ -6,10 +6,10 @@ import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.differential.Differential;
 import dev.quorumgate.differential.KnownDifference;
 import dev.quorumgate.differential.KnownDifferences;
-import dev.quorumgate.differential.Mode;
-import dev.quorumgate.differential.Report;
-import dev.quorumgate.differential.Sequences;
-import dev.quorumgate.differential.wire.PushedMessages;
+import dev.quorumgate.differential.GatewayMode;
+import dev.quorumgate.differential.DifferentialReport;
+import dev.quorumgate.differential.SequenceRunner;
+import dev.quorumgate.differential.wire.ProtobufFamilies;
 import dev.quorumgate.differential.wire.Request;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.LabelPair;
@@ -40,27 +40,27 @@ class DifferentialTest {
     private static final long SEED = 1;
     private static final int SEQUENCES = 40;
 
-    private static final Sequences SEQUENCES_BY_HAND = new Sequences(KnownDifferences.TABLE);
+    private static final SequenceRunner RUNNER = new SequenceRunner(KnownDifferences.TABLE);
 
     @AfterAll
-    static void end() {
-        SEQUENCES_BY_HAND.close();
+    static void closeRunner() {
+        RUNNER.close();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("sequences")
-    void isTheSame(String name, List<Request> requests) throws Exception {
-        Sequences.Verdict verdict = SEQUENCES_BY_HAND.run(Mode.DEFAULT, requests);
+    void fixedSequenceMatchesPushgateway(String name, List<Request> requests) throws Exception {
+        SequenceRunner.SequenceResult result = RUNNER.run(GatewayMode.DEFAULT, requests);
 
-        assertThat(verdict.found()).isEmpty();
-        assertThat(verdict.known()).isEmpty();
+        assertThat(result.describeFindings()).isEmpty();
+        assertThat(result.knownDifferences()).isEmpty();
     }
 
     @ParameterizedTest(name = "{0} with {1}")
     @CsvSource({"etl.rows_total,table", "rows,db.table", "1 x,a-b", "caf\u00e9,caf\u00e9"})
-    void protobufNamesNeedNoFlag(String name, String label) throws Exception {
+    void utf8NamesInProtobufMatchPushgatewayWithoutFlag(String name, String label) throws Exception {
         List<Request> requests = new ArrayList<>();
-        requests.add(PushedMessages.request(MetricFamily.newBuilder()
+        requests.add(ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                 .setName(name)
                 .setType(MetricType.COUNTER)
                 .addMetric(Metric.newBuilder()
@@ -71,20 +71,20 @@ class DifferentialTest {
             requests.add(Request.of("GET", "/metrics", "Accept: text/plain;version=0.0.4;escaping=" + escaping));
         }
 
-        isTheSame(name, requests);
+        fixedSequenceMatchesPushgateway(name, requests);
     }
 
     static Stream<Arguments> sequences() {
-        return SequencesByHand.all();
+        return FixedRequestSequences.all();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("knownDifferences")
-    void differsAsDocumented(KnownDifference difference) throws Exception {
-        Sequences.Verdict verdict = SEQUENCES_BY_HAND.run(difference.mode(), difference.example());
+    void differsFromPushgatewayAsDocumented(KnownDifference difference) throws Exception {
+        SequenceRunner.SequenceResult result = RUNNER.run(difference.mode(), difference.example());
 
-        assertThat(verdict.found()).isEmpty();
-        assertThat(verdict.known()).contains(difference);
+        assertThat(result.describeFindings()).isEmpty();
+        assertThat(result.knownDifferences()).contains(difference);
     }
 
     static Stream<KnownDifference> knownDifferences() {
@@ -92,24 +92,24 @@ class DifferentialTest {
     }
 
     @Test
-    void randomSequencesAreTheSame() throws Exception {
-        Report report = new Differential(KnownDifferences.TABLE).run(SEED, SEQUENCES);
+    void randomSequencesMatchPushgateway() throws Exception {
+        DifferentialReport report = new Differential(KnownDifferences.TABLE).run(SEED, SEQUENCES);
 
         System.out.println(report);
         assertThat(report.findings()).isEmpty();
-        assertThat(report.compared()).isGreaterThan(SEQUENCES);
+        assertThat(report.requestCount()).isGreaterThan(SEQUENCES);
     }
 
     @Test
-    void theManualListsEachKnownDifference() throws Exception {
-        List<String> rows = rowsOfTheManual();
+    void manualListsEveryKnownDifference() throws Exception {
+        List<String> rows = readDocumentedDifferences();
 
         assertThat(KnownDifferences.TABLE)
                 .allSatisfy(each -> assertThat(rows).as(each.name()).anyMatch(row -> row.startsWith(each.row())));
     }
 
     /** Returns the first cell of each table row in {@code docs/differences.md}. */
-    private static List<String> rowsOfTheManual() throws IOException {
+    private static List<String> readDocumentedDifferences() throws IOException {
         String page = Files.readString(Build.root().resolve("docs/differences.md"));
         return page.lines()
                 .filter(line -> line.startsWith("| "))

@@ -45,7 +45,7 @@ class FormatsTest {
      * A push body with edge cases: names that look like components of other metric types, numbers that the formats
      * write differently, and types with and without their suffix.
      */
-    private static final String TRICKY = """
+    private static final String EDGE_CASES = """
             # HELP a_total Quotes " and \\\\ and \\n.
             # TYPE a_total counter
             a_total{x="\\"\\\\\\n",le="1"} 1e+06
@@ -109,12 +109,12 @@ class FormatsTest {
 
     @Tag("long")
     @Test
-    void givePrometheusTheSameSeries(TestRun run) throws Exception {
+    void prometheusStoresSameSeriesFromTextAndOpenMetrics(TestRun run) throws Exception {
         ClusterNode node =
                 run.cluster().nodes(1).flags("--push.enable-utf8-names").start().leader();
-        pushAll(node.gateway(), TRICKY, UTF8, GAUGE_HISTOGRAM);
+        pushAll(node.gateway(), EDGE_CASES, UTF8, GAUGE_HISTOGRAM);
 
-        Set<String> text = stored(run, node, TEXT);
+        Set<String> text = scrapeWithPrometheus(run, node, TEXT);
 
         assertThat(text).hasSizeGreaterThan(25).anyMatch(series -> series.startsWith("{__name__=m.n_total, "));
         assertThat(text).anyMatch(series -> series.matches("\\{__name__=w_gsum, .* 42(\\.0)?"));
@@ -123,41 +123,41 @@ class FormatsTest {
                         .header("Content-Type"))
                 .startsWith("application/openmetrics-text; version=1.0.0");
         // Prometheus 3.5 requests protobuf without UTF-8 names, so the next test compares protobuf.
-        assertThat(stored(run, node, OPENMETRICS)).isEqualTo(text);
+        assertThat(scrapeWithPrometheus(run, node, OPENMETRICS)).isEqualTo(text);
     }
 
     @Tag("long")
     @Test
-    void givePrometheusTheSameSeriesWithoutOpenMetrics(TestRun run) throws Exception {
+    void prometheusStoresSameSeriesWhenOpenMetricsFallsBackToText(TestRun run) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().leader();
-        pushAll(node.gateway(), TRICKY, PYTHON, GAUGE_HISTOGRAM);
+        pushAll(node.gateway(), EDGE_CASES, PYTHON, GAUGE_HISTOGRAM);
 
-        Set<String> text = stored(run, node, TEXT);
+        Set<String> text = scrapeWithPrometheus(run, node, TEXT);
 
         assertThat(node.gateway()
                         .get("/metrics", "application/openmetrics-text")
                         .header("Content-Type"))
                 .startsWith("text/plain");
         assertThat(text).anyMatch(series -> series.startsWith("{__name__=k_created, "));
-        assertThat(stored(run, node, OPENMETRICS)).isEqualTo(text);
-        assertThat(stored(run, node, PROTOBUF)).isEqualTo(text);
+        assertThat(scrapeWithPrometheus(run, node, OPENMETRICS)).isEqualTo(text);
+        assertThat(scrapeWithPrometheus(run, node, PROTOBUF)).isEqualTo(text);
     }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"underscores", "dots", "values"})
-    void otherProgramsReadThem(String escaping) throws Exception {
+    void promtoolAndPythonClientParseGoldenFiles(String escaping) throws Exception {
         Shell.Result linted = Shell.run(
-                List.of(ClientTools.peer("promtool").toString(), "check", "metrics"),
+                List.of(ClientTools.fetchProgram("promtool").toString(), "check", "metrics"),
                 Map.of(),
-                golden(escaping + ".txt"));
-        Shell.Result read = ClientTools.readOpenMetrics(golden(escaping + ".openmetrics"));
+                readGoldenFile(escaping + ".txt"));
+        Shell.Result parsed = ClientTools.readOpenMetrics(readGoldenFile(escaping + ".openmetrics"));
 
         // promtool exits with 3 for naming warnings, and with 1 for parse errors.
         assertThat(linted.exitCode()).as(linted.output()).isEqualTo(3);
         assertThat(linted.output()).doesNotContain("error");
-        assertThat(read.exitCode()).as(read.output()).isZero();
-        assertThat(read.output().strip())
-                .isEqualTo(Long.toString(golden(escaping + ".txt")
+        assertThat(parsed.exitCode()).as(parsed.output()).isZero();
+        assertThat(parsed.output().strip())
+                .isEqualTo(Long.toString(readGoldenFile(escaping + ".txt")
                         .lines()
                         .filter(line -> !line.startsWith("#"))
                         .count()));
@@ -166,19 +166,19 @@ class FormatsTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"pushed", "node"})
-    void otherProgramsReadThemAsServed(String half, TestRun run) throws Exception {
+    void pythonClientParsesLiveOpenMetricsScrape(String collector, TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
-        pushAll(gateway, TRICKY, GAUGE_HISTOGRAM);
+        pushAll(gateway, EDGE_CASES, GAUGE_HISTOGRAM);
 
-        Response scrape = gateway.get("/metrics?collect%5B%5D=" + half, "application/openmetrics-text");
+        Response scrape = gateway.get("/metrics?collect%5B%5D=" + collector, "application/openmetrics-text");
 
         assertThat(scrape.header("Content-Type")).startsWith("application/openmetrics-text");
-        Shell.Result read = ClientTools.readOpenMetrics(scrape.text());
-        assertThat(read.exitCode()).as(read.output()).isZero();
+        Shell.Result parsed = ClientTools.readOpenMetrics(scrape.text());
+        assertThat(parsed.exitCode()).as(parsed.output()).isZero();
     }
 
     /** Reads a golden file that the node's unit tests compare scrape responses with. */
-    private static String golden(String file) throws IOException {
+    private static String readGoldenFile(String file) throws IOException {
         return Files.readString(Build.root()
                 .resolve("node/src/test/resources/dev/quorumgate/gateway/scrape/golden")
                 .resolve(file));
@@ -195,14 +195,14 @@ class FormatsTest {
     /**
      * Starts a Prometheus that scrapes the node with the given protocol, and returns the pushed series that it stores.
      */
-    private static Set<String> stored(TestRun run, ClusterNode node, String protocol) throws Exception {
-        Prometheus prometheus = Prometheus.startFor(run, node.address().http(), protocol);
-        prometheus.awaitGoodScrapes();
+    private static Set<String> scrapeWithPrometheus(TestRun run, ClusterNode node, String protocol) throws Exception {
+        Prometheus prometheus = Prometheus.startWithProtocol(run, node.address().http(), protocol);
+        prometheus.awaitAllTargetsUp();
         Set<String> stored = new TreeSet<>();
         for (Series series : prometheus.query("{job=~\"job.*\"}")) {
             stored.add(series.labels() + " " + series.samples().get(0).value());
         }
-        assertThat(prometheus.value("up")).isEqualTo(1);
+        assertThat(prometheus.queryValue("up")).isEqualTo(1);
         return stored;
     }
 }

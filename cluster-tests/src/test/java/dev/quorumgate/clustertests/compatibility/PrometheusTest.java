@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.programs.Prometheus.Sample;
@@ -82,42 +82,42 @@ class PrometheusTest {
 
     @Tag("long")
     @Test
-    void scrapingNodesInTurnShowsNeitherGapsNorResets(TestRun run) throws Exception {
+    void switchingScrapedNodeCausesNoGapsOrCounterResets(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        LoadBalancer balancer = LoadBalancer.start(run, cluster.all());
-        CounterPushes pushes = CounterPushes.start(run, cluster.all());
+        LoadBalancer balancer = LoadBalancer.start(run, cluster.allNodes());
+        CounterPusher pusher = CounterPusher.start(run, cluster.allNodes());
         Prometheus prometheus = Prometheus.start(run, balancer.address(), PUSHED_ONLY);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             scrapeFrom(node, balancer, prometheus);
         }
         List<ClusterNode> victims = List.of(cluster.followers().get(0), cluster.leader());
         for (ClusterNode victim : victims) {
-            pushes.sendTo(cluster.except(victim));
+            pusher.sendTo(cluster.nodesExcept(victim));
             scrapeFrom(victim, balancer, prometheus);
             victim.kill();
             prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
-            Waiting.until("another node answers", () -> !balancer.lastToAnswer().equals(victim.name()));
+            Await.until("another node answers", () -> !balancer.lastResponder().equals(victim.name()));
             victim.start();
             TestCluster.awaitReady(victim);
         }
-        pushes.end();
+        pusher.stop();
         prometheus.awaitScrapes(2);
 
-        assertThat(prometheus.value(COUNTER)).isEqualTo((double) pushes.acknowledged());
-        assertThat(prometheus.value("resets(" + COUNTER + "[1h])")).isZero();
-        assertThat(prometheus.value("resets(push_time_seconds[1h])")).isZero();
-        assertThat(prometheus.value("changes(" + COUNTER + "[1h])")).isGreaterThan(victims.size() * SCRAPES_EACH_PHASE);
-        List<Sample> ups = prometheus.history("up").get(0).samples();
-        long lost = ups.stream().filter(up -> up.value() == 0).count();
-        run.note(
-                "%d scrapes, %d of them failed while %d nodes were killed".formatted(ups.size(), lost, victims.size()));
-        assertThat(lost).as("scrapes that failed").isLessThanOrEqualTo((long) victims.size() * SCRAPES_LOST_PER_KILL);
-        Series counter = prometheus.history(COUNTER).get(0);
+        assertThat(prometheus.queryValue(COUNTER)).isEqualTo((double) pusher.lastAckedValue());
+        assertThat(prometheus.queryValue("resets(" + COUNTER + "[1h])")).isZero();
+        assertThat(prometheus.queryValue("resets(push_time_seconds[1h])")).isZero();
+        assertThat(prometheus.queryValue("changes(" + COUNTER + "[1h])")).isGreaterThan(victims.size() * SCRAPES_EACH_PHASE);
+        List<Sample> upSamples = prometheus.queryHistory("up").get(0).samples();
+        long failedScrapes = upSamples.stream().filter(up -> up.value() == 0).count();
+        run.logNote(
+                "%d scrapes, %d of them failed while %d nodes were killed".formatted(upSamples.size(), failedScrapes, victims.size()));
+        assertThat(failedScrapes).as("scrapes that failed").isLessThanOrEqualTo((long) victims.size() * SCRAPES_LOST_PER_KILL);
+        Series counter = prometheus.queryHistory(COUNTER).get(0);
         assertThat(counter.labels()).isEqualTo(Map.of("__name__", COUNTER, "job", "batch"));
         assertThat(counter.samples().stream().map(Sample::millis))
                 .as("times of samples: those of all scrapes that succeeded")
-                .containsExactlyElementsOf(ups.stream()
+                .containsExactlyElementsOf(upSamples.stream()
                         .filter(up -> up.value() == 1)
                         .map(Sample::millis)
                         .toList());
@@ -125,12 +125,12 @@ class PrometheusTest {
                 .allSatisfy(sample -> assertThat(sample.value())
                         .as("at %d", sample.millis())
                         .isBetween(
-                                (double) pushes.acknowledgedBefore(sample.millis() - TIMESTAMP_TOLERANCE_MILLIS),
-                                (double) pushes.acknowledged()));
+                                (double) pusher.lastValueAckedBefore(sample.millis() - TIMESTAMP_TOLERANCE_MILLIS),
+                                (double) pusher.lastAckedValue()));
     }
 
     @Test
-    void storesAllTypesWithTheLabelsThatWerePushed(TestRun run) throws Exception {
+    void storesAllMetricTypesWithPushedLabels(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         assertThat(gateway.push("/job/types/instance/host", ALL_TYPES).status()).isEqualTo(200);
@@ -144,21 +144,21 @@ class PrometheusTest {
 
         Prometheus prometheus =
                 Prometheus.start(run, cluster.leader().address().http(), ALL, "--enable-feature=native-histograms");
-        prometheus.awaitGoodScrapes();
+        prometheus.awaitAllTargetsUp();
 
-        assertThat(prometheus.value("batch_last_success_timestamp_seconds{job=\"types\",instance=\"host\"}"))
+        assertThat(prometheus.queryValue("batch_last_success_timestamp_seconds{job=\"types\",instance=\"host\"}"))
                 .isEqualTo(1.5e9);
         assertThat(prometheus.query("batch_records_total").stream()
                         .collect(toMap(
                                 each -> each.labels().get("kind"),
                                 each -> each.samples().get(0).value())))
                 .isEqualTo(Map.of("a\"b\\c\nd", 3.0, "Zürich", Double.POSITIVE_INFINITY));
-        assertThat(prometheus.value("histogram_quantile(0.5, batch_duration_seconds_bucket)"))
+        assertThat(prometheus.queryValue("histogram_quantile(0.5, batch_duration_seconds_bucket)"))
                 .isEqualTo(1.5);
-        assertThat(prometheus.value("batch_size_bytes{quantile=\"0.5\"}")).isEqualTo(7);
-        assertThat(prometheus.value("batch_temperature_celsius")).isNaN();
-        assertThat(prometheus.value("histogram_count(work_seconds)")).isEqualTo(5);
-        assertThat(prometheus.value("histogram_sum(work_seconds)")).isEqualTo(9.5);
+        assertThat(prometheus.queryValue("batch_size_bytes{quantile=\"0.5\"}")).isEqualTo(7);
+        assertThat(prometheus.queryValue("batch_temperature_celsius")).isNaN();
+        assertThat(prometheus.queryValue("histogram_count(work_seconds)")).isEqualTo(5);
+        assertThat(prometheus.queryValue("histogram_sum(work_seconds)")).isEqualTo(9.5);
         assertThat(prometheus.query("work_seconds").get(0).labels())
                 .isEqualTo(Map.of("__name__", "work_seconds", "job", "native"));
         // The node's own metrics are stored too, with the labels of the scrape target.
@@ -177,15 +177,15 @@ class PrometheusTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("halves")
-    void promtoolAcceptsTheScrape(String half, String family, TestRun run) throws Exception {
-        String promtool = ClientTools.peer("promtool").toString();
+    @MethodSource("collectors")
+    void promtoolAcceptsScrape(String collector, String family, TestRun run) throws Exception {
+        String promtool = ClientTools.fetchProgram("promtool").toString();
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         assertThat(gateway.push("/job/types", ALL_TYPES).status()).isEqualTo(200);
         assertThat(gateway.push("/job/failed", "m 1 1234\n").status()).isEqualTo(400);
 
-        Response scrape = gateway.get("/metrics?collect%5B%5D=" + half);
+        Response scrape = gateway.get("/metrics?collect%5B%5D=" + collector);
 
         assertThat(scrape.text()).contains("# TYPE " + family + " ");
         Shell.Result check = Shell.run(List.of(promtool, "check", "metrics"), Map.of(), scrape.text());
@@ -193,14 +193,14 @@ class PrometheusTest {
         assertThat(check.exitCode()).isZero();
     }
 
-    static Stream<Arguments> halves() {
+    static Stream<Arguments> collectors() {
         return Stream.of(
                 Arguments.of("pushed", "batch_duration_seconds"), Arguments.of("node", "pushgateway_build_info"));
     }
 
     private static void scrapeFrom(ClusterNode node, LoadBalancer balancer, Prometheus prometheus) {
         balancer.prefer(node);
-        Waiting.until(node + " is scraped", () -> balancer.lastToAnswer().equals(node.name()));
+        Await.until(node + " is scraped", () -> balancer.lastResponder().equals(node.name()));
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
     }
 
@@ -226,53 +226,53 @@ class PrometheusTest {
     }
 
     /** A client that sequentially pushes an increasing counter, and records when each push was acknowledged. */
-    private static final class CounterPushes {
-        private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
+    private static final class CounterPusher {
+        private final TreeMap<Long, Long> valuesByAckMillis = new TreeMap<>();
         private volatile List<ClusterNode> targets;
-        private volatile boolean ending;
+        private volatile boolean stopping;
         private final Thread thread = new Thread(this::run, "counter");
 
-        private CounterPushes(List<ClusterNode> targets) {
+        private CounterPusher(List<ClusterNode> targets) {
             this.targets = targets;
         }
 
         /** Starts pushing, and waits until the first push is acknowledged. */
-        static CounterPushes start(TestRun run, List<ClusterNode> targets) {
-            CounterPushes pushes = new CounterPushes(targets);
-            pushes.thread.start();
-            run.atEnd(pushes::end);
-            Waiting.until("a push is acknowledged", () -> pushes.acknowledged() > 0);
-            return pushes;
+        static CounterPusher start(TestRun run, List<ClusterNode> targets) {
+            CounterPusher pusher = new CounterPusher(targets);
+            pusher.thread.start();
+            run.addCleanup(pusher::stop);
+            Await.until("a push is acknowledged", () -> pusher.lastAckedValue() > 0);
+            return pusher;
         }
 
         /** Directs pushes to the given nodes, and waits until no push to any other node is in flight. */
         void sendTo(List<ClusterNode> nodes) {
             targets = nodes;
-            long begun = acknowledged();
-            Waiting.until("two more pushes are acknowledged", () -> acknowledged() >= begun + 2);
+            long initialValue = lastAckedValue();
+            Await.until("two more pushes are acknowledged", () -> lastAckedValue() >= initialValue + 2);
         }
 
-        void end() throws InterruptedException {
-            ending = true;
+        void stop() throws InterruptedException {
+            stopping = true;
             thread.join();
         }
 
-        synchronized long acknowledged() {
-            return acknowledged.isEmpty() ? 0 : acknowledged.lastEntry().getValue();
+        synchronized long lastAckedValue() {
+            return valuesByAckMillis.isEmpty() ? 0 : valuesByAckMillis.lastEntry().getValue();
         }
 
         /**
          * Returns the last value acknowledged before {@code millis}, which is the minimum for a scrape that starts at
          * that time.
          */
-        synchronized long acknowledgedBefore(long millis) {
-            Map.Entry<Long, Long> last = acknowledged.lowerEntry(millis);
+        synchronized long lastValueAckedBefore(long millis) {
+            Map.Entry<Long, Long> last = valuesByAckMillis.lowerEntry(millis);
             return last == null ? 0 : last.getValue();
         }
 
         private void run() {
             try {
-                for (long value = 1; !ending; value++) {
+                for (long value = 1; !stopping; value++) {
                     List<ClusterNode> nodes = targets;
                     ClusterNode node = nodes.get((int) (value % nodes.size()));
                     String body = "# HELP " + COUNTER + " Work done.\n# TYPE " + COUNTER + " counter\n" + COUNTER + " "
@@ -281,7 +281,7 @@ class PrometheusTest {
                     // A failure stops this thread, so the test times out waiting for acknowledgements.
                     assertThat(response.status()).as(response.toString()).isEqualTo(200);
                     synchronized (this) {
-                        acknowledged.put(System.currentTimeMillis(), value);
+                        valuesByAckMillis.put(System.currentTimeMillis(), value);
                     }
                 }
             } catch (IOException e) {

@@ -12,7 +12,7 @@ import java.util.List;
 final class ProtobufScrape {
     private ProtobufScrape() {}
 
-    static List<MetricFamily> of(String url) throws IOException {
+    static List<MetricFamily> fetch(String url) throws IOException {
         URLConnection connection = URI.create(url).toURL().openConnection();
         connection.setRequestProperty(
                 "Accept",

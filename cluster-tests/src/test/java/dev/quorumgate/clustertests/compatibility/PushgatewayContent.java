@@ -29,7 +29,7 @@ final class PushgatewayContent {
     static final String UTF_8_NAMES = "--push.enable-utf8-names";
 
     /** Matches the scrape lines of metrics that the gateway itself generates. */
-    private static final Pattern OWN = Pattern.compile(
+    private static final Pattern BUILT_IN_METRIC = Pattern.compile(
             "(# (HELP|TYPE) )?(go|process|promhttp|pushgateway|push_time_seconds|push_failure_time_seconds)[_{ ].*"
                     + "|(# (HELP|TYPE) )?push_(failure_)?time_seconds.*");
 
@@ -68,17 +68,17 @@ final class PushgatewayContent {
      * Creates six groups that cover every metric type. One group has only a failed push, and another has a failed push
      * after a successful push.
      */
-    static void pushEveryKind(Gateway pushgateway) throws Exception {
+    static void pushAllMetricTypes(Gateway pushgateway) throws Exception {
         requireOk(pushgateway.pushAdd("/job/numbers/instance/here", NUMBERS));
         requireOk(pushgateway.pushAdd("/job/numbers/zone@base64/=", NUMBERS));
         requireOk(pushgateway.push("/job/nothing/in/it", ""));
-        requireOk(pushgateway.push("/job/full", PROTOBUF, delimited(counterWithExemplar(), nativeHistogram())));
-        failPush(pushgateway, "/job/never");
+        requireOk(pushgateway.push("/job/full", PROTOBUF, encodeDelimited(counterWithExemplar(), nativeHistogram())));
+        sendInvalidPush(pushgateway, "/job/never");
         requireOk(pushgateway.pushAdd("/job/later/wrong/1", "m 1\n"));
-        failPush(pushgateway, "/job/later/wrong/1");
+        sendInvalidPush(pushgateway, "/job/later/wrong/1");
     }
 
-    private static void failPush(Gateway pushgateway, String group) throws InterruptedException {
+    private static void sendInvalidPush(Gateway pushgateway, String group) throws InterruptedException {
         try {
             assertThat(pushgateway.pushAdd(group, "m 1 1234\n").status()).isEqualTo(400);
         } catch (IOException e) {
@@ -91,7 +91,7 @@ final class PushgatewayContent {
                 "/job/a%20%C3%A9%2Bb/path@base64/L3Zhci8_eA==", "plain 1\n{\"ü.x\", \"l.y\"=\"z\"} 2\n"));
     }
 
-    static List<String> times(Gateway gateway) throws Exception {
+    static List<String> scrapePushTimes(Gateway gateway) throws Exception {
         return gateway.get("/metrics")
                 .text()
                 .lines()
@@ -105,25 +105,25 @@ final class PushgatewayContent {
     }
 
     /** Returns the sorted lines of a scrape, without the metrics that the gateway itself generates. */
-    static List<String> pushed(Response scrape) {
+    static List<String> pushedLines(Response scrape) {
         requireOk(scrape);
         return scrape.text()
                 .lines()
-                .filter(line -> !OWN.matcher(line).matches())
+                .filter(line -> !BUILT_IN_METRIC.matcher(line).matches())
                 .filter(line -> !line.matches("(# (HELP|TYPE) )?(jvm|quorumgate)_.*"))
                 .sorted()
                 .toList();
     }
 
-    static List<String> samples(Gateway gateway) throws Exception {
-        return pushed(gateway.scrapePushed()).stream()
+    static List<String> scrapeSamples(Gateway gateway) throws Exception {
+        return pushedLines(gateway.scrapePushed()).stream()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
     }
 
     /** Scrapes in the protobuf format, and returns each pushed series as a string with all its fields. */
-    static List<String> families(Gateway gateway) throws Exception {
-        return ProtobufScrape.of(gateway.url() + "/metrics").stream()
+    static List<String> scrapeProtobufSeries(Gateway gateway) throws Exception {
+        return ProtobufScrape.fetch(gateway.url() + "/metrics").stream()
                 .flatMap(family -> family.getMetricList().stream()
                         .filter(metric -> metric.getLabelList().stream()
                                 .anyMatch(label -> label.getName().equals("job")))
@@ -137,7 +137,7 @@ final class PushgatewayContent {
                 .toList();
     }
 
-    static byte[] delimited(MetricFamily... families) throws Exception {
+    static byte[] encodeDelimited(MetricFamily... families) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (MetricFamily family : families) {
             family.writeDelimitedTo(out);

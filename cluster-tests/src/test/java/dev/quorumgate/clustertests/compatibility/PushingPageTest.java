@@ -38,31 +38,31 @@ class PushingPageTest {
     private static Gateway node;
 
     @BeforeAll
-    static void start(TestRun run) throws Exception {
+    static void startNode(TestRun run) throws Exception {
         node = run.cluster().nodes(1).start().leader().gateway();
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"sh, push.sh", "python, push.py", "go, push.go", "java, Push.java", "js, push.js"})
-    void eachProgramGivesTheScrapeOfThePage(String language, String file, @TempDir Path directory) throws Exception {
-        Shell.require(List.of("curl", "-fsS", "-X", "DELETE", node.url() + "/metrics/job/etl/instance/db-1"));
+    void eachExampleProducesDocumentedScrape(String language, String file, @TempDir Path directory) throws Exception {
+        Shell.runChecked(List.of("curl", "-fsS", "-X", "DELETE", node.url() + "/metrics/job/etl/instance/db-1"));
         assertThat(node.scrapePushed().text()).doesNotContain("etl_rows");
 
-        Shell.Result result = ClientTools.runSource(Files.writeString(directory.resolve(file), example(language)));
+        Shell.Result result = ClientTools.runSource(Files.writeString(directory.resolve(file), readExample(language)));
 
         assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(node.scrapePushed().text()).contains(example("text"));
+        assertThat(node.scrapePushed().text()).contains(readExample("text"));
     }
 
     @ParameterizedTest(name = "exit code {0}")
     @ValueSource(ints = {0, 3})
-    void theCronJobReportsItsMetricsAndItsExitCode(int code, @TempDir Path directory) throws Exception {
+    void cronJobExampleReportsMetricsAndExitCode(int code, @TempDir Path directory) throws Exception {
         Path job = Files.writeString(
                 directory.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
         Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
 
         Shell.Result result = Shell.run(
-                containerCommand(),
+                readCronJobCommand(),
                 Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
                 "");
 
@@ -74,17 +74,17 @@ class PushingPageTest {
                         "quorumgate_last_run_exit_code{instance=\"\",job=\"backup\"} " + code);
     }
 
-    private static List<String> containerCommand() throws IOException {
+    private static List<String> readCronJobCommand() throws IOException {
         Gson gson = new Gson();
-        JsonObject part = gson.toJsonTree(new Yaml().load(example("yaml"))).getAsJsonObject();
+        JsonObject section = gson.toJsonTree(new Yaml().load(readExample("yaml"))).getAsJsonObject();
         for (String key : List.of("spec", "jobTemplate", "spec", "template", "spec")) {
-            part = part.getAsJsonObject(key);
+            section = section.getAsJsonObject(key);
         }
-        JsonObject container = part.getAsJsonArray("containers").get(0).getAsJsonObject();
+        JsonObject container = section.getAsJsonArray("containers").get(0).getAsJsonObject();
         return List.of(gson.fromJson(container.get("command"), String[].class));
     }
 
-    private static String example(String language) throws IOException {
+    private static String readExample(String language) throws IOException {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
                 .matcher(Files.readString(Build.root().resolve("docs/pushing.md")))
                 .results()

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.programs.ClientAccess;
+import dev.quorumgate.clustertests.harness.programs.ClientSettings;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -36,10 +36,10 @@ class RealClientsTest {
     private static final String CITY = "Zürich,100%😀";
 
     @SuppressWarnings("NullAway.Init") // set in @BeforeAll
-    private static ClientAccess pushed;
+    private static ClientSettings pushTarget;
 
     @SuppressWarnings("NullAway.Init") // set in @BeforeAll
-    private static Gateway scraped;
+    private static Gateway scrapeTarget;
 
     /** The push formats of the client_java exporter, named as in that library. */
     private enum JavaFormat {
@@ -54,23 +54,23 @@ class RealClientsTest {
     }
 
     @BeforeAll
-    static void start(TestRun run) throws Exception {
+    static void startCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        pushed = ClientAccess.plain(cluster.followers().get(0).gateway().url());
-        scraped = cluster.followers().get(1).gateway();
+        pushTarget = ClientSettings.ofPlainHttp(cluster.followers().get(0).gateway().url());
+        scrapeTarget = cluster.followers().get(1).gateway();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("linesThatPeopleCopy")
-    void acceptsPastedShellCommands(String name, String line, String expected) throws Exception {
-        Shell.Result result = ClientTools.shell(pushed, line);
+    @MethodSource("commonShellCommands")
+    void acceptsCommonCurlCommands(String name, String line, String expected) throws Exception {
+        Shell.Result result = ClientTools.runShell(pushTarget, line);
 
         assertThat(result.output()).isEmpty();
         assertThat(result.succeeded()).isTrue();
-        assertThat(pushedLines()).contains(expected.split("\n", -1));
+        assertThat(scrapePushedLines()).contains(expected.split("\n", -1));
     }
 
-    static Stream<Arguments> linesThatPeopleCopy() {
+    static Stream<Arguments> commonShellCommands() {
         return Stream.of(
                 Arguments.of(
                         "piped echo",
@@ -121,22 +121,22 @@ class RealClientsTest {
     }
 
     @Test
-    void deletesWithCurl() throws Exception {
+    void deletesGroupWithCurl() throws Exception {
         String push = "echo \"gone_metric 1\" | curl -sSf --data-binary @- $URL/metrics/job/gone/instance/i";
-        assertThat(ClientTools.shell(pushed, push).succeeded()).isTrue();
-        assertThat(pushedLines()).contains("gone_metric{instance=\"i\",job=\"gone\"} 1");
+        assertThat(ClientTools.runShell(pushTarget, push).succeeded()).isTrue();
+        assertThat(scrapePushedLines()).contains("gone_metric{instance=\"i\",job=\"gone\"} 1");
 
-        Shell.Result result = ClientTools.shell(
-                pushed, "curl -sS -o /dev/null -w '%{http_code}' -X DELETE $URL/metrics/job/gone/instance/i");
+        Shell.Result result = ClientTools.runShell(
+                pushTarget, "curl -sS -o /dev/null -w '%{http_code}' -X DELETE $URL/metrics/job/gone/instance/i");
 
         assertThat(result.output()).isEqualTo("202");
-        assertThat(samplesOf("gone")).isEmpty();
+        assertThat(scrapeJobSamples("gone")).isEmpty();
     }
 
     @Test
-    void explainsErrorsToCurl() throws Exception {
+    void parseErrorSuggestsCurlDataBinaryOption() throws Exception {
         Shell.Result result =
-                ClientTools.shell(pushed, "curl -sS -w '%{http_code}' -d '# TYPE m gaugem 1' $URL/metrics/job/wrong");
+                ClientTools.runShell(pushTarget, "curl -sS -w '%{http_code}' -d '# TYPE m gaugem 1' $URL/metrics/job/wrong");
 
         assertThat(result.output())
                 .startsWith("text format parsing error in line 1: unexpected end of input stream\n")
@@ -146,163 +146,163 @@ class RealClientsTest {
 
     @ParameterizedTest
     @CsvSource({"python, host+1", "python-new, host 1"}) // older versions encode a space in the path as a plus
-    void servesThePythonClient(String version, String instance) throws Exception {
+    void supportsPythonClient(String version, String instance) throws Exception {
         String labels = "city=\"" + CITY + "\",instance=\"" + instance + "\",job=\"python\"";
-        String rest = ",none=\"\",path=\"/var/tmp\"";
+        String trailingLabels = ",none=\"\",path=\"/var/tmp\"";
 
-        assertSucceeds(ClientTools.python(version, pushed, "push"));
-        assertThat(samplesOf("python"))
-                .containsEntry("py_last_success_unixtime{" + labels + rest + "}", 1.5e9)
-                .containsEntry("py_records_total{" + labels + ",kind=\"a\\\"b\\\\c\\nd\"" + rest + "}", 3.0)
-                .containsEntry("py_duration_seconds_count{" + labels + rest + "}", 2.0)
-                .containsEntry("py_duration_seconds_sum{" + labels + rest + "}", 6.0)
-                .containsEntry("py_size_bytes_bucket{" + labels + rest + ",le=\"100\"}", 1.0)
-                .containsEntry("py_size_bytes_bucket{" + labels + rest + ",le=\"+Inf\"}", 1.0)
-                .containsEntry("py_build_info{" + labels + rest + ",version=\"1.2\"}", 1.0);
+        assertSucceeds(ClientTools.runPythonClient(version, pushTarget, "push"));
+        assertThat(scrapeJobSamples("python"))
+                .containsEntry("py_last_success_unixtime{" + labels + trailingLabels + "}", 1.5e9)
+                .containsEntry("py_records_total{" + labels + ",kind=\"a\\\"b\\\\c\\nd\"" + trailingLabels + "}", 3.0)
+                .containsEntry("py_duration_seconds_count{" + labels + trailingLabels + "}", 2.0)
+                .containsEntry("py_duration_seconds_sum{" + labels + trailingLabels + "}", 6.0)
+                .containsEntry("py_size_bytes_bucket{" + labels + trailingLabels + ",le=\"100\"}", 1.0)
+                .containsEntry("py_size_bytes_bucket{" + labels + trailingLabels + ",le=\"+Inf\"}", 1.0)
+                .containsEntry("py_build_info{" + labels + trailingLabels + ",version=\"1.2\"}", 1.0);
 
-        assertSucceeds(ClientTools.python(version, pushed, "pushadd"));
-        assertThat(samplesOf("python"))
-                .containsEntry("py_more{" + labels + rest + "}", 7.0)
-                .containsEntry("py_last_success_unixtime{" + labels + rest + "}", 1.5e9);
+        assertSucceeds(ClientTools.runPythonClient(version, pushTarget, "pushadd"));
+        assertThat(scrapeJobSamples("python"))
+                .containsEntry("py_more{" + labels + trailingLabels + "}", 7.0)
+                .containsEntry("py_last_success_unixtime{" + labels + trailingLabels + "}", 1.5e9);
 
-        Shell.Result refused = ClientTools.python(version, pushed, "refused");
+        Shell.Result refused = ClientTools.runPythonClient(version, pushTarget, "refused");
         assertThat(refused.exitCode()).as(refused.output()).isEqualTo(1);
         assertThat(refused.output()).contains("HTTP Error 400");
 
-        assertSucceeds(ClientTools.python(version, pushed, "delete"));
-        assertThat(samplesOf("python")).isEmpty();
+        assertSucceeds(ClientTools.runPythonClient(version, pushTarget, "delete"));
+        assertThat(scrapeJobSamples("python")).isEmpty();
     }
 
     @Test
-    void servesTheNodeClient() throws Exception {
+    void supportsNodeJsClient() throws Exception {
         String labels = "city=\"" + CITY + "\",instance=\"host 1\",job=\"node\"";
-        String rest = ",path=\"/var/tmp\"";
+        String trailingLabels = ",path=\"/var/tmp\"";
 
-        assertThat(ClientTools.node(pushed, "push").output()).isEqualTo("200\n");
-        assertThat(samplesOf("node"))
-                .containsEntry("node_temperature{" + labels + rest + ",room=\"kitchen \\\"1\\\"\"}", 21.5)
-                .containsEntry("node_requests_total{" + labels + rest + "}", 3.0)
-                .containsEntry("node_size_bucket{" + labels + rest + ",le=\"100\"}", 1.0)
-                .containsEntry("node_time{" + labels + rest + ",quantile=\"0.5\"}", 2.0);
+        assertThat(ClientTools.runNodeJsClient(pushTarget, "push").output()).isEqualTo("200\n");
+        assertThat(scrapeJobSamples("node"))
+                .containsEntry("node_temperature{" + labels + trailingLabels + ",room=\"kitchen \\\"1\\\"\"}", 21.5)
+                .containsEntry("node_requests_total{" + labels + trailingLabels + "}", 3.0)
+                .containsEntry("node_size_bucket{" + labels + trailingLabels + ",le=\"100\"}", 1.0)
+                .containsEntry("node_time{" + labels + trailingLabels + ",quantile=\"0.5\"}", 2.0);
 
-        assertThat(ClientTools.node(pushed, "pushAdd").output()).isEqualTo("200\n");
-        assertThat(samplesOf("node"))
-                .containsEntry("node_more{" + labels + rest + "}", 7.0)
-                .containsEntry("node_requests_total{" + labels + rest + "}", 3.0);
+        assertThat(ClientTools.runNodeJsClient(pushTarget, "pushAdd").output()).isEqualTo("200\n");
+        assertThat(scrapeJobSamples("node"))
+                .containsEntry("node_more{" + labels + trailingLabels + "}", 7.0)
+                .containsEntry("node_requests_total{" + labels + trailingLabels + "}", 3.0);
 
-        Shell.Result refused = ClientTools.node(pushed, "refused");
+        Shell.Result refused = ClientTools.runNodeJsClient(pushTarget, "refused");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("status 400").contains("is not a HISTOGRAM");
 
-        assertThat(ClientTools.node(pushed, "delete").output()).isEqualTo("202\n");
-        assertThat(samplesOf("node")).isEmpty();
+        assertThat(ClientTools.runNodeJsClient(pushTarget, "delete").output()).isEqualTo("202\n");
+        assertThat(scrapeJobSamples("node")).isEmpty();
     }
 
     @Test
-    void acceptsAnIndentedBodyFromAxios() throws Exception {
-        assertThat(ClientTools.node(pushed, "axios").output()).isEqualTo("200\n");
+    void acceptsIndentedBodyFromAxios() throws Exception {
+        assertThat(ClientTools.runNodeJsClient(pushTarget, "axios").output()).isEqualTo("200\n");
 
-        assertThat(samplesOf("axios"))
+        assertThat(scrapeJobSamples("axios"))
                 .containsEntry("axios_temperature{instance=\"1\",job=\"axios\",room=\"kitchen\"}", 21.5)
                 .containsEntry("axios_plain{instance=\"1\",job=\"axios\"}", 3.0);
     }
 
     @ParameterizedTest
     @EnumSource
-    void servesTheJavaExporter(JavaFormat format) throws Exception {
+    void supportsJavaExporter(JavaFormat format) throws Exception {
         String labels = "city=\"" + CITY + "\",instance=\"host+1\",job=\"" + format.job + "\"";
-        String rest = ",none=\"\",path=\"/var/tmp\"";
+        String trailingLabels = ",none=\"\",path=\"/var/tmp\"";
 
-        assertSucceeds(ClientTools.java("exporter", "Exporter", pushed, format.name(), "push"));
-        assertThat(samplesOf(format.job))
-                .containsEntry("java_last_success{" + labels + rest + "}", 1.5e9)
-                .containsEntry("java_records_total{" + labels + ",kind=\"a\\\"b\\\\c\\nd\"" + rest + "}", 3.0)
-                .containsEntry("java_duration_seconds{" + labels + rest + ",quantile=\"0.5\"}", 2.0)
-                .containsEntry("java_size_bytes_bucket{" + labels + rest + ",le=\"100\"}", 1.0)
-                .containsEntry("java_size_bytes_sum{" + labels + rest + "}", 50.0)
-                .containsEntry("java_native_bytes_count{" + labels + rest + "}", 3.0);
+        assertSucceeds(ClientTools.runJavaClient("exporter", "Exporter", pushTarget, format.name(), "push"));
+        assertThat(scrapeJobSamples(format.job))
+                .containsEntry("java_last_success{" + labels + trailingLabels + "}", 1.5e9)
+                .containsEntry("java_records_total{" + labels + ",kind=\"a\\\"b\\\\c\\nd\"" + trailingLabels + "}", 3.0)
+                .containsEntry("java_duration_seconds{" + labels + trailingLabels + ",quantile=\"0.5\"}", 2.0)
+                .containsEntry("java_size_bytes_bucket{" + labels + trailingLabels + ",le=\"100\"}", 1.0)
+                .containsEntry("java_size_bytes_sum{" + labels + trailingLabels + "}", 50.0)
+                .containsEntry("java_native_bytes_count{" + labels + trailingLabels + "}", 3.0);
 
-        assertSucceeds(ClientTools.java("exporter", "Exporter", pushed, format.name(), "pushAdd"));
-        assertThat(samplesOf(format.job))
-                .containsEntry("java_more{" + labels + rest + "}", 7.0)
-                .containsEntry("java_last_success{" + labels + rest + "}", 1.5e9);
+        assertSucceeds(ClientTools.runJavaClient("exporter", "Exporter", pushTarget, format.name(), "pushAdd"));
+        assertThat(scrapeJobSamples(format.job))
+                .containsEntry("java_more{" + labels + trailingLabels + "}", 7.0)
+                .containsEntry("java_last_success{" + labels + trailingLabels + "}", 1.5e9);
 
-        Shell.Result refused = ClientTools.java("exporter", "Exporter", pushed, format.name(), "refused");
+        Shell.Result refused = ClientTools.runJavaClient("exporter", "Exporter", pushTarget, format.name(), "refused");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("400").contains("is not a HISTOGRAM");
 
-        assertSucceeds(ClientTools.java("exporter", "Exporter", pushed, format.name(), "delete"));
-        assertThat(samplesOf(format.job)).isEmpty();
+        assertSucceeds(ClientTools.runJavaClient("exporter", "Exporter", pushTarget, format.name(), "delete"));
+        assertThat(scrapeJobSamples(format.job)).isEmpty();
     }
 
     @Test
-    void servesTheOldJavaClient() throws Exception {
+    void supportsLegacyJavaSimpleclient() throws Exception {
         String labels = "{city=\"" + CITY + "\",instance=\"host+1\",job=\"simple\",none=\"\",path=\"/var/tmp\"}";
 
-        assertSucceeds(ClientTools.java("simpleclient", "Simpleclient", pushed, "push"));
-        assertThat(samplesOf("simple"))
+        assertSucceeds(ClientTools.runJavaClient("simpleclient", "Simpleclient", pushTarget, "push"));
+        assertThat(scrapeJobSamples("simple"))
                 .containsEntry("simple_last_success" + labels, 1.5e9)
                 .containsEntry("simple_records_total" + labels, 3.0)
                 .containsEntry("simple_duration_sum" + labels, 2.0)
                 .containsEntry("simple_size_bucket" + labels.replace("}", ",le=\"100\"}"), 1.0);
 
-        assertSucceeds(ClientTools.java("simpleclient", "Simpleclient", pushed, "pushAdd"));
-        assertThat(samplesOf("simple"))
+        assertSucceeds(ClientTools.runJavaClient("simpleclient", "Simpleclient", pushTarget, "pushAdd"));
+        assertThat(scrapeJobSamples("simple"))
                 .containsEntry("simple_more" + labels, 7.0)
                 .containsEntry("simple_records_total" + labels, 3.0);
 
-        Shell.Result refused = ClientTools.java("simpleclient", "Simpleclient", pushed, "refused");
+        Shell.Result refused = ClientTools.runJavaClient("simpleclient", "Simpleclient", pushTarget, "refused");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("400").contains("is not a HISTOGRAM");
 
-        assertSucceeds(ClientTools.java("simpleclient", "Simpleclient", pushed, "delete"));
-        assertThat(samplesOf("simple")).isEmpty();
+        assertSucceeds(ClientTools.runJavaClient("simpleclient", "Simpleclient", pushTarget, "delete"));
+        assertThat(scrapeJobSamples("simple")).isEmpty();
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"protobuf", "text"})
-    void servesTheGoClient(String format) throws Exception {
+    void supportsGoClient(String format) throws Exception {
         String job = "go-" + format;
         String labels = "city=\"" + CITY + "\",instance=\"host+1\",job=\"" + job + "\"";
-        String rest = ",none=\"\",path=\"/var/tmp\"";
+        String trailingLabels = ",none=\"\",path=\"/var/tmp\"";
 
-        assertSucceeds(ClientTools.go(pushed, format, "push"));
-        assertThat(samplesOf(job))
-                .containsEntry("go_last_success{" + labels + rest + "}", 1.5e9)
+        assertSucceeds(ClientTools.runGoClient(pushTarget, format, "push"));
+        assertThat(scrapeJobSamples(job))
+                .containsEntry("go_last_success{" + labels + trailingLabels + "}", 1.5e9)
                 .containsEntry(
                         "go_records_total{city=\"" + CITY + "\",instance=\"host+1\",job=\"" + job
-                                + "\",kind=\"a\\\"b\\\\c\\nd\"" + rest + "}",
+                                + "\",kind=\"a\\\"b\\\\c\\nd\"" + trailingLabels + "}",
                         3.0)
-                .containsEntry("go_duration_seconds{" + labels + rest + ",quantile=\"0.5\"}", 2.0)
-                .containsEntry("go_size_bytes_bucket{" + labels + rest + ",le=\"100\"}", 1.0)
-                .containsEntry("go_native_bytes_count{" + labels + rest + "}", 1.0);
+                .containsEntry("go_duration_seconds{" + labels + trailingLabels + ",quantile=\"0.5\"}", 2.0)
+                .containsEntry("go_size_bytes_bucket{" + labels + trailingLabels + ",le=\"100\"}", 1.0)
+                .containsEntry("go_native_bytes_count{" + labels + trailingLabels + "}", 1.0);
 
-        assertSucceeds(ClientTools.go(pushed, format, "add"));
-        assertThat(samplesOf(job))
-                .containsEntry("go_more{" + labels + rest + "}", 7.0)
-                .containsEntry("go_last_success{" + labels + rest + "}", 1.5e9);
+        assertSucceeds(ClientTools.runGoClient(pushTarget, format, "add"));
+        assertThat(scrapeJobSamples(job))
+                .containsEntry("go_more{" + labels + trailingLabels + "}", 7.0)
+                .containsEntry("go_last_success{" + labels + trailingLabels + "}", 1.5e9);
 
-        Shell.Result refused = ClientTools.go(pushed, format, "refused");
+        Shell.Result refused = ClientTools.runGoClient(pushTarget, format, "refused");
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.output()).contains("400").contains("is not a HISTOGRAM");
 
-        assertSucceeds(ClientTools.go(pushed, format, "delete"));
-        assertThat(samplesOf(job)).isEmpty();
+        assertSucceeds(ClientTools.runGoClient(pushTarget, format, "delete"));
+        assertThat(scrapeJobSamples(job)).isEmpty();
     }
 
     private static void assertSucceeds(Shell.Result result) {
         assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
-    private static String[] pushedLines() throws Exception {
-        Response scrape = scraped.scrapePushed();
+    private static String[] scrapePushedLines() throws Exception {
+        Response scrape = scrapeTarget.scrapePushed();
         assertThat(scrape.status()).isEqualTo(200);
         return scrape.text().split("\n", -1);
     }
 
-    private static Map<String, Double> samplesOf(String job) throws Exception {
-        return Exposition.parse(String.join("\n", pushedLines())).samples().entrySet().stream()
+    private static Map<String, Double> scrapeJobSamples(String job) throws Exception {
+        return Exposition.parse(String.join("\n", scrapePushedLines())).samples().entrySet().stream()
                 .filter(sample -> sample.getKey().contains("job=\"" + job + "\""))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }

@@ -46,7 +46,7 @@ class SameApiAsPushgatewayTest {
     private static final int SCHEMA_MAX = 8;
 
     @Test
-    void showsMetricsOfAllTypesAlike(TestRun run) throws Exception {
+    void returnsSameJsonForAllMetricTypes(TestRun run) throws Exception {
         Gateway pushgateway = Pushgateway.start(run);
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
 
@@ -140,11 +140,11 @@ class SameApiAsPushgatewayTest {
                                 .setZeroThreshold(0.5)
                                 .setZeroCount(1)));
 
-        assertThat(shown(quorumgate)).isEqualTo(shown(pushgateway));
+        assertThat(fetchMetricsJson(quorumgate)).isEqualTo(fetchMetricsJson(pushgateway));
     }
 
     @Test
-    void nativeBucketBoundsAreTheSame(TestRun run) throws Exception {
+    void returnsSameNativeHistogramBucketBounds(TestRun run) throws Exception {
         Gateway pushgateway = Pushgateway.start(run);
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
 
@@ -165,66 +165,66 @@ class SameApiAsPushgatewayTest {
         }
         pushToBoth(pushgateway, quorumgate, "/job/bounds", families);
 
-        assertThat(shown(quorumgate)).isEqualTo(shown(pushgateway));
+        assertThat(fetchMetricsJson(quorumgate)).isEqualTo(fetchMetricsJson(pushgateway));
     }
 
     @Test
-    void aGroupLooksTheSameAfterEachChange(TestRun run) throws Exception {
+    void returnsSameGroupJsonAfterEachPost(TestRun run) throws Exception {
         Gateway pushgateway = Pushgateway.start(run);
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
-        assertThat(shown(quorumgate)).isEqualTo(shown(pushgateway));
+        assertThat(fetchMetricsJson(quorumgate)).isEqualTo(fetchMetricsJson(pushgateway));
         for (String body :
                 List.of("# TYPE a counter\n# HELP a Text.\na 1\nb{x=\"y\"} 2\n", "b 3\n", "", "c 1 1\n", "d 1\n")) {
             pushgateway.pushAdd("/job/changing/zone/eu", body);
 
             quorumgate.pushAdd("/job/changing/zone/eu", body);
 
-            assertThat(shown(quorumgate)).as("after POST of '%s'", body).isEqualTo(shown(pushgateway));
+            assertThat(fetchMetricsJson(quorumgate)).as("after POST of '%s'", body).isEqualTo(fetchMetricsJson(pushgateway));
         }
     }
 
     @Test
-    void answersCarryTheSameHeaders(TestRun run) throws Exception {
+    void returnsSameStatusCodesAndHeaders(TestRun run) throws Exception {
         Gateway pushgateway = Pushgateway.start(run);
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
         for (String method : List.of("GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS")) {
             for (String path : List.of("/metrics", "/status", "/none", "/", "/admin/wipe", "/metrics/x")) {
-                Response wanted = pushgateway.send(method, "/api/v1" + path, "");
+                Response expected = pushgateway.send(method, "/api/v1" + path, "");
 
                 Response response = quorumgate.send(method, "/api/v1" + path, "");
 
-                assertThat(essence(response)).as("%s %s", method, path).isEqualTo(essence(wanted));
+                assertThat(normalizeResponse(response)).as("%s %s", method, path).isEqualTo(normalizeResponse(expected));
             }
         }
     }
 
     @Test
-    void theStatusHasTheSameKeys(TestRun run) throws Exception {
+    void statusEndpointHasSameJsonKeys(TestRun run) throws Exception {
         Gateway pushgateway = Pushgateway.start(run);
         Gateway quorumgate = run.cluster().nodes(1).start().leader().gateway();
 
-        JsonElement wanted =
+        JsonElement expected =
                 JsonParser.parseString(pushgateway.get("/api/v1/status").text());
         JsonElement response =
                 JsonParser.parseString(quorumgate.get("/api/v1/status").text());
 
         // Debian's build has an extra flag for the location of the web UI assets.
-        wanted.getAsJsonObject()
+        expected.getAsJsonObject()
                 .getAsJsonObject("data")
                 .getAsJsonObject("flags")
                 .remove("web.local-assets");
-        assertThat(keys(response)).isEqualTo(keys(wanted));
+        assertThat(formatKeyTree(response)).isEqualTo(formatKeyTree(expected));
     }
 
     private static void pushToBoth(
             Gateway pushgateway, Gateway quorumgate, String group, MetricFamily.Builder... families) throws Exception {
-        byte[] body = delimited(families);
+        byte[] body = encodeDelimited(families);
         assertThat(pushgateway.push(group, PROTOBUF, body).status()).isEqualTo(200);
         Response response = quorumgate.push(group, PROTOBUF, body);
         assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
 
-    private static String shown(Gateway gateway) throws Exception {
+    private static String fetchMetricsJson(Gateway gateway) throws Exception {
         return TIME.matcher(gateway.get("/api/v1/metrics").text()).replaceAll("$1$2TIME");
     }
 
@@ -232,7 +232,7 @@ class SameApiAsPushgatewayTest {
      * Returns a response's status, headers and start of the body. Omits the length, the date, JSON data and hints,
      * which follow the first line.
      */
-    private static String essence(Response response) {
+    private static String normalizeResponse(Response response) {
         TreeMap<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().removeAll(List.of("content-length", "transfer-encoding", "date"));
         String text = response.text().startsWith("{")
@@ -242,10 +242,10 @@ class SameApiAsPushgatewayTest {
     }
 
     /** Returns the nested keys of a JSON document, without the values. */
-    private static String keys(JsonElement element) {
+    private static String formatKeyTree(JsonElement element) {
         if (element instanceof JsonArray array) {
             return array.asList().stream()
-                    .map(SameApiAsPushgatewayTest::keys)
+                    .map(SameApiAsPushgatewayTest::formatKeyTree)
                     .toList()
                     .toString();
         }
@@ -253,11 +253,11 @@ class SameApiAsPushgatewayTest {
             return "";
         }
         TreeMap<String, String> keys = new TreeMap<>();
-        element.getAsJsonObject().asMap().forEach((name, value) -> keys.put(name, keys(value)));
+        element.getAsJsonObject().asMap().forEach((name, value) -> keys.put(name, formatKeyTree(value)));
         return keys.toString();
     }
 
-    private static byte[] delimited(MetricFamily.Builder... families) throws IOException {
+    private static byte[] encodeDelimited(MetricFamily.Builder... families) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (MetricFamily.Builder family : families) {
             family.build().writeDelimitedTo(out);

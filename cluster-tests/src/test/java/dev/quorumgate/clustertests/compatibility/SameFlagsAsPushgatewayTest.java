@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import java.net.URI;
@@ -44,14 +44,14 @@ class SameFlagsAsPushgatewayTest {
             /a%20b+c | /metrics | --web.external-url=http://u:p@[::1]/a b+%63?d#e --push.enable-utf8-names
             /a/b     | /metrics | --web.external-url= --web.route-prefix=a/b/ --no-push.disable-consistency-check
             """)
-    void servesTheSamePaths(String prefix, String scrapePath, String line, TestRun run) throws Exception {
+    void servesSamePathsWithSameFlags(String prefix, String scrapePath, String line, TestRun run) throws Exception {
         String[] flags = line.split(" (?=--)", -1);
         NodeAddress node = NodeAddress.onLoopback();
-        run.node("node", nodeFlags(run, node, flags)).start();
+        run.newNode("node", nodeFlags(run, node, flags)).start();
 
         for (String address : List.of(Pushgateway.launch(run, "pushgateway", flags), node.http())) {
             Gateway gateway = new Gateway(URI.create("http://" + address + prefix));
-            Waiting.until(gateway.url() + " is ready", gateway::isReady);
+            Await.until(gateway.url() + " is ready", gateway::isReady);
             assertThat(gateway.push("/job/etl", "rows 7\n").status()).isEqualTo(200);
             assertThat(gateway.get(scrapePath).text()).contains("rows{instance=\"\",job=\"etl\"} 7");
         }
@@ -69,42 +69,42 @@ class SameFlagsAsPushgatewayTest {
                 "--log.level=warning",
                 "--log.format="
             })
-    void rejectsTheSameValues(String flag, TestRun run) throws Exception {
-        Shell.Result original = Shell.run(List.of(
-                ClientTools.peer("pushgateway").toString(),
+    void rejectsSameInvalidFlagValues(String flag, TestRun run) throws Exception {
+        Shell.Result pushgateway = Shell.run(List.of(
+                ClientTools.fetchProgram("pushgateway").toString(),
                 "--persistence.file=",
                 "--web.listen-address=127.0.0.1:0",
                 flag));
         Cli.Result node = Cli.of(run, List.of())
                 .run(nodeFlags(run, NodeAddress.onLoopback(), flag).toArray(String[]::new));
 
-        assertThat(original.exitCode()).isNotZero();
+        assertThat(pushgateway.exitCode()).isNotZero();
         assertThat(node.exitCode()).isEqualTo(2);
         assertThat(node.err()).contains(flag.replaceFirst("=.*", ": expected"));
     }
 
     @Test
     void hasEveryFlagExceptDebiansAssetDirectory(TestRun run) throws Exception {
-        String original = Shell.require(List.of(ClientTools.peer("pushgateway").toString(), "--help"));
-        String own = Cli.of(run, List.of()).require("serve", "--help").out();
+        String pushgatewayHelp = Shell.runChecked(List.of(ClientTools.fetchProgram("pushgateway").toString(), "--help"));
+        String nodeHelp = Cli.of(run, List.of()).runChecked("serve", "--help").out();
 
         assertThat(Pattern.compile("(web|push|log|persistence)(\\.[\\w-]+)+")
-                        .matcher(original)
+                        .matcher(pushgatewayHelp)
                         .results()
                         .map(MatchResult::group))
                 .contains("web.external-url")
-                .filteredOn(flag -> !own.contains(flag))
+                .filteredOn(flag -> !nodeHelp.contains(flag))
                 .isSubsetOf("web.local-assets");
     }
 
-    private static List<String> nodeFlags(TestRun run, NodeAddress node, String... more) {
+    private static List<String> nodeFlags(TestRun run, NodeAddress node, String... extraFlags) {
         List<String> flags = new ArrayList<>(List.of(
                 "--persistence.file=",
                 "--storage.path=" + run.directory("data"),
                 "--web.listen-address=" + node.http(),
                 "--cluster.listen-address=" + node.raft(),
                 "--admin.listen-address=" + node.admin()));
-        flags.addAll(List.of(more));
+        flags.addAll(List.of(extraFlags));
         return flags;
     }
 }

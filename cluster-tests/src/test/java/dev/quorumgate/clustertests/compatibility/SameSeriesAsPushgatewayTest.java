@@ -6,7 +6,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
@@ -61,45 +61,45 @@ class SameSeriesAsPushgatewayTest {
     @Tag("long")
     @ParameterizedTest(name = "Prometheus {0}")
     @CsvSource({"2.42, bookworm", "3.5, sid forky trixie"})
-    void isWhatPrometheusStores(String version, String suites, TestRun run) throws Exception {
-        Path program = ClientTools.peerOf(suites, "prometheus");
+    void prometheusStoresSameSeriesFromBothGateways(String version, String suites, TestRun run) throws Exception {
+        Path program = ClientTools.fetchDebianProgram(suites, "prometheus");
         assertThat(program.toString()).contains("prometheus_" + version);
         Gateway pushgateway = Pushgateway.start(run);
         ClusterNode node = run.cluster().nodes(1).start().leader();
-        List<Gateway> both = List.of(pushgateway, node.gateway());
-        Prometheus ofPushgateway = Prometheus.startProgram(
+        List<Gateway> gateways = List.of(pushgateway, node.gateway());
+        Prometheus pushgatewayScraper = Prometheus.startBinary(
                 run, program, "of-pushgateway", pushgateway.url().replace("http://", ""));
-        Prometheus ofQuorumgate = Prometheus.startProgram(
+        Prometheus quorumgateScraper = Prometheus.startBinary(
                 run, program, "of-quorumgate", node.address().http());
 
-        for (Gateway each : both) {
-            assertThat(each.push("/job/job1", ALL_TYPES).status()).isEqualTo(200);
+        for (Gateway gateway : gateways) {
+            assertThat(gateway.push("/job/job1", ALL_TYPES).status()).isEqualTo(200);
         }
-        assertSame(ofPushgateway, ofQuorumgate, "size_count");
-        for (Gateway each : both) {
-            assertThat(each.push("/job/job2", CREATED).status()).isEqualTo(200);
+        assertSameSeries(pushgatewayScraper, quorumgateScraper, "size_count");
+        for (Gateway gateway : gateways) {
+            assertThat(gateway.push("/job/job2", CREATED).status()).isEqualTo(200);
         }
-        assertSame(ofPushgateway, ofQuorumgate, "done_created");
-        for (Gateway each : both) {
-            assertThat(each.delete("/job/job2").status()).isEqualTo(202);
-            assertThat(each.push("/job/job3", "late 1\n").status()).isEqualTo(200);
+        assertSameSeries(pushgatewayScraper, quorumgateScraper, "done_created");
+        for (Gateway gateway : gateways) {
+            assertThat(gateway.delete("/job/job2").status()).isEqualTo(202);
+            assertThat(gateway.push("/job/job3", "late 1\n").status()).isEqualTo(200);
         }
-        assertSame(ofPushgateway, ofQuorumgate, "late");
+        assertSameSeries(pushgatewayScraper, quorumgateScraper, "late");
     }
 
     /**
      * Waits until both Prometheus servers have stored the given metric from the latest push, and asserts that they hold
      * the same series.
      */
-    private static void assertSame(Prometheus ofPushgateway, Prometheus ofQuorumgate, String latest) {
-        for (Prometheus each : List.of(ofPushgateway, ofQuorumgate)) {
-            Waiting.until(latest + " is stored", () -> !each.query(latest).isEmpty());
+    private static void assertSameSeries(Prometheus pushgatewayScraper, Prometheus quorumgateScraper, String latestMetric) {
+        for (Prometheus prometheus : List.of(pushgatewayScraper, quorumgateScraper)) {
+            Await.until(latestMetric + " is stored", () -> !prometheus.query(latestMetric).isEmpty());
         }
-        assertThat(series(ofQuorumgate)).isEqualTo(series(ofPushgateway)).hasSizeGreaterThan(12);
+        assertThat(queryStoredSeries(quorumgateScraper)).isEqualTo(queryStoredSeries(pushgatewayScraper)).hasSizeGreaterThan(12);
     }
 
-    private static Set<String> series(Prometheus prometheus) {
-        return prometheus.history("{job=~\"job.*\",__name__!~\"push_.*\"}").stream()
+    private static Set<String> queryStoredSeries(Prometheus prometheus) {
+        return prometheus.queryHistory("{job=~\"job.*\",__name__!~\"push_.*\"}").stream()
                 .map(series -> series.labels() + " "
                         + series.samples().get(series.samples().size() - 1).value())
                 .collect(Collectors.toCollection(TreeSet::new));

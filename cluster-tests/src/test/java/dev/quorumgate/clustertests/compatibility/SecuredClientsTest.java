@@ -8,8 +8,8 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
-import dev.quorumgate.clustertests.harness.programs.ClientAccess;
+import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.programs.ClientSettings;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,74 +30,74 @@ class SecuredClientsTest {
             """;
 
     @SuppressWarnings("NullAway.Init") // set in @BeforeAll
-    private static ClientAccess alice;
+    private static ClientSettings alice;
 
     @SuppressWarnings("NullAway.Init") // set in @BeforeAll
-    private static ClientAccess mallory;
+    private static ClientSettings mallory;
 
     private enum Client {
         CURL("curl_metric{instance=\"\",job=\"curl\"} 1") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.shell(
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runShell(
                         access,
                         "echo 'curl_metric 1' | curl -sSf -u \"$CREDENTIALS\" --data-binary @- $URL/metrics/job/curl");
             }
         },
         PYTHON("py_duration_seconds_sum{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.python("python", access, "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runPythonClient("python", access, "push");
             }
         },
         NEWEST_PYTHON("py_duration_seconds_sum{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.python("python-new", access, "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runPythonClient("python-new", access, "push");
             }
         },
         NODE("node_requests_total{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.node(access, "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runNodeJsClient(access, "push");
             }
         },
         GO("go_last_success{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.go(access, "protobuf", "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runGoClient(access, "protobuf", "push");
             }
         },
         JAVA_EXPORTER("java_last_success{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.java("exporter", "Exporter", access, "PROMETHEUS_PROTOBUF", "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runJavaClient("exporter", "Exporter", access, "PROMETHEUS_PROTOBUF", "push");
             }
         },
         OLD_JAVA_CLIENT("simple_records_total{") {
             @Override
-            Shell.Result push(ClientAccess access) throws Exception {
-                return ClientTools.java("simpleclient", "Simpleclient", access, "push");
+            Shell.Result push(ClientSettings access) throws Exception {
+                return ClientTools.runJavaClient("simpleclient", "Simpleclient", access, "push");
             }
         };
 
-        private final String series;
+        private final String seriesPrefix;
 
         /** Creates a client whose successful push adds a scrape line with the given prefix. */
-        Client(String series) {
-            this.series = series;
+        Client(String seriesPrefix) {
+            this.seriesPrefix = seriesPrefix;
         }
 
-        abstract Shell.Result push(ClientAccess access) throws Exception;
+        abstract Shell.Result push(ClientSettings access) throws Exception;
     }
 
     @BeforeAll
-    static void start(TestRun run) throws Exception {
+    static void startNode(TestRun run) throws Exception {
         Path directory = run.directory("web");
-        Certificates.make(directory, "node");
+        Certificates.create(directory, "node");
         Path config = Files.writeString(directory.resolve("web.yml"), WEB_CONFIG);
         NodeAddress address = NodeAddress.onLoopback();
-        NodeProcess node = run.node(
+        NodeProcess node = run.newNode(
                 "n1",
                 List.of(
                         "--web.listen-address=" + address.http(),
@@ -108,29 +108,29 @@ class SecuredClientsTest {
                         "--web.enable-admin-api"));
         node.start();
         String url = "https://" + address.http();
-        alice = ClientAccess.secured(url, directory.resolve("ca.crt"), "alice:secret");
-        mallory = ClientAccess.secured(url, directory.resolve("ca.crt"), "alice:guessed");
-        Waiting.until("the node is ready", () -> curl("/-/ready").succeeded());
+        alice = ClientSettings.withTlsAndAuth(url, directory.resolve("ca.crt"), "alice:secret");
+        mallory = ClientSettings.withTlsAndAuth(url, directory.resolve("ca.crt"), "alice:guessed");
+        Await.until("the node is ready", () -> curl("/-/ready").succeeded());
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void pushesWithTheRightPasswordOnly(Client client) throws Exception {
+    void pushSucceedsOnlyWithCorrectPassword(Client client) throws Exception {
         assertThat(curl("/api/v1/admin/wipe", "-X", "PUT").succeeded()).isTrue();
 
         Shell.Result refused = client.push(mallory);
         assertThat(refused.succeeded()).isFalse();
         assertThat(refused.output()).contains("401");
-        assertThat(curl("/metrics?collect[]=pushed").output()).doesNotContain(client.series);
+        assertThat(curl("/metrics?collect[]=pushed").output()).doesNotContain(client.seriesPrefix);
 
         Shell.Result pushed = client.push(alice);
         assertThat(pushed.succeeded()).as(pushed.output()).isTrue();
-        assertThat(curl("/metrics?collect[]=pushed").output().lines()).anyMatch(line -> line.startsWith(client.series));
+        assertThat(curl("/metrics?collect[]=pushed").output().lines()).anyMatch(line -> line.startsWith(client.seriesPrefix));
     }
 
     private static Shell.Result curl(String path, String... options) throws Exception {
-        return ClientTools.shell(
+        return ClientTools.runShell(
                 alice, "curl -sSfg -u \"$CREDENTIALS\" " + String.join(" ", options) + " \"$URL" + path + "\"");
     }
 }

@@ -12,7 +12,7 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
 import java.net.URI;
@@ -48,13 +48,13 @@ class WebConfigTest {
     @Tag("long")
     @Test
     void servesOnlyAuthorizedClients(TestRun run) throws Exception {
-        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+        assumeTrue(Shell.isOnPath("curl"), "skipped: the program 'curl' is missing");
         Path directory = run.directory("web");
-        Certificates.make(directory, "first", "second", "client");
+        Certificates.create(directory, "first", "second", "client");
         useCertificate("first", directory);
         Path config = Files.writeString(directory.resolve("web.yml"), WEB_CONFIG);
         NodeAddress address = NodeAddress.onLoopback();
-        NodeProcess node = run.node(
+        NodeProcess node = run.newNode(
                 "n1",
                 List.of(
                         "--web.listen-address=" + address.http(),
@@ -63,7 +63,7 @@ class WebConfigTest {
                         "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config));
         node.start();
-        Waiting.until(
+        Await.until(
                 "the node is ready",
                 () -> curl(directory, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
 
@@ -76,7 +76,7 @@ class WebConfigTest {
                 .as("without a certificate")
                 .isFalse();
 
-        Prometheus prometheus = Prometheus.startWith(
+        Prometheus prometheus = Prometheus.startWithSettings(
                 run,
                 address.http(),
                 List.of(
@@ -84,11 +84,11 @@ class WebConfigTest {
                         "    basic_auth: {username: alice, password: secret}",
                         "    tls_config: {ca_file: FOLDER/ca.crt, cert_file: FOLDER/client.crt, key_file: FOLDER/client.key}"
                                 .replace("FOLDER", directory.toString())));
-        prometheus.awaitGoodScrapes();
-        assertThat(prometheus.value("m{job=\"a\"}")).isEqualTo(1);
+        prometheus.awaitAllTargetsUp();
+        assertThat(prometheus.queryValue("m{job=\"a\"}")).isEqualTo(1);
 
         useCertificate("second", directory);
-        Waiting.until(
+        Await.until(
                 "the new certificate is shown",
                 () -> Shell.run(List.of(
                                 "bash",
@@ -100,12 +100,12 @@ class WebConfigTest {
 
         node.kill();
         node.start();
-        Waiting.until(
+        Await.until(
                 "the node is ready again",
                 () -> curl(directory, address, "/-/ready", "-u", "alice:secret").equals("OK 200"));
         assertThat(curl(directory, address, "/metrics?collect[]=pushed", "-g", "-u", "alice:secret"))
                 .contains("m{instance=\"\",job=\"a\"} 1\n");
-        assertThat(node.log().linesOfThisLife())
+        assertThat(node.log().linesSinceStartup())
                 .anyMatch(line -> line.contains("TLS is enabled.") && line.contains("http2=true"))
                 .noneMatch(line -> line.contains("secret") || line.contains("$2y$"));
         assertThat(node.stop()).isZero();
@@ -113,10 +113,10 @@ class WebConfigTest {
 
     @Tag("long")
     @Test
-    void aJobPingsWithTheCurlFileOfTheManualAfterAPasswordReset(TestRun run) throws Exception {
-        assumeTrue(Shell.has("htpasswd"), "skipped: the program 'htpasswd' is missing");
+    void pingWithDocumentedCurlConfigWorksAfterPasswordReset(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("htpasswd"), "skipped: the program 'htpasswd' is missing");
         Path directory = run.directory("web");
-        Certificates certificates = Certificates.make(directory, "tls");
+        Certificates certificates = Certificates.create(directory, "tls");
         Path config = writePassword(directory, "forgotten");
         ClusterNode node = run.cluster()
                 .nodes(1)
@@ -132,20 +132,20 @@ class WebConfigTest {
                         .replace("/etc/ssl/gateway-ca.crt", certificates.ca().toString()));
         URI url = URI.create("https://" + node.address().http());
         List<String> ping = List.of("curl", "-fsS", "-K", curlFile.toString(), url + "/ping/job/backup/3");
-        Waiting.until(
+        Await.until(
                 "the new password is rejected", () -> Shell.run(ping).output().contains("error: 401"));
 
         writePassword(directory, "BATCH_PASSWORD");
 
-        Waiting.until("the new password is accepted", () -> Shell.run(ping).succeeded());
-        assertThat(Gateway.secured(url, "batch:BATCH_PASSWORD").scrapePushed().text())
+        Await.until("the new password is accepted", () -> Shell.run(ping).succeeded());
+        assertThat(Gateway.withTlsAndAuth(url, "batch:BATCH_PASSWORD").scrapePushed().text())
                 .contains("quorumgate_last_run_exit_code{instance=\"\",job=\"backup\"} 3\n");
-        assertThat(Gateway.secured(url, "batch:forgotten").scrapePushed().status())
+        assertThat(Gateway.withTlsAndAuth(url, "batch:forgotten").scrapePushed().status())
                 .isEqualTo(401);
     }
 
     private static Path writePassword(Path directory, String password) throws Exception {
-        String user = Shell.require(List.of("htpasswd", "-nbBC", "10", "batch", password))
+        String user = Shell.runChecked(List.of("htpasswd", "-nbBC", "10", "batch", password))
                 .strip();
         return Files.writeString(directory.resolve("web.yml"), """
                 tls_server_config: {cert_file: tls.crt, key_file: tls.key}
@@ -154,10 +154,10 @@ class WebConfigTest {
     }
 
     private static void useCertificate(String name, Path directory) throws IOException {
-        for (String kind : List.of(".crt", ".key")) {
+        for (String extension : List.of(".crt", ".key")) {
             Files.copy(
-                    directory.resolve(name + kind),
-                    directory.resolve("tls" + kind),
+                    directory.resolve(name + extension),
+                    directory.resolve("tls" + extension),
                     StandardCopyOption.REPLACE_EXISTING);
         }
     }

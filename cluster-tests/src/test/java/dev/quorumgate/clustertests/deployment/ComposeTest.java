@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Goal: {@code docker/compose.yaml} starts a cluster that stays available while nodes are killed, drained and stopped.
- * {@link WholeLifeTest} adds upgrades, replacements and alerts.
+ * {@link ClusterLifecycleTest} adds upgrades, replacements and alerts.
  *
  * <p>Method: run the compose file's services, including a real HAProxy, nginx and Prometheus with the shipped
  * configurations, under load from clients that never retry.
@@ -39,19 +39,19 @@ import org.junit.jupiter.api.Test;
 class ComposeTest {
     private static final int PUSHES_EACH_PHASE = 80;
     private static final int SCRAPES_EACH_PHASE = 4;
-    private static final String PUSHED = "load_value";
+    private static final String PUSHED_METRIC = "load_value";
     private static final int EXPORTS_EACH_PHASE = 6;
-    private static final String EXPORTED = "runs_total";
+    private static final String EXPORTED_METRIC = "runs_total";
 
     @Tag("long")
     @Test
-    void nodeLossesBehindHaProxyFailNoPushOrScrape(TestRun run) throws Exception {
+    void pushesAndScrapesSurviveNodeLossBehindHaProxy(TestRun run) throws Exception {
         ComposedCluster compose = ComposedCluster.start(run);
         TestCluster cluster = compose.cluster();
         Gateway balancer = compose.startHaProxy();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(balancer);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(balancer);
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
         Prometheus prometheus = compose.startPrometheus();
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
 
@@ -63,45 +63,45 @@ class ComposeTest {
         drainStopAndRestart(cluster, cluster.leader(), load);
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
 
-        scenario.endAndCheck();
-        assertThat(prometheus.value("count(up{job=\"quorumgate\"})")).isEqualTo(3);
+        scenario.stopAndVerify();
+        assertThat(prometheus.queryValue("count(up{job=\"quorumgate\"})")).isEqualTo(3);
         assertThat(prometheus.query("quorumgate_raft_has_leader"))
                 .extracting(series -> series.labels().get("instance"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
         assertNoGapAndNoReset(run, prometheus);
-        assertThat(prometheus.history(EXPORTED).get(0).samples())
+        assertThat(prometheus.queryHistory(EXPORTED_METRIC).get(0).samples())
                 .extracting(Sample::value)
                 .as("a zero before the first increment, and each export once")
                 .startsWith(0.0)
                 .endsWith(3.0 * EXPORTS_EACH_PHASE);
         // Clients other than the balancer and Prometheus also scraped nodes that briefly had no quorum.
-        assertThat(prometheus.firedSince(0))
+        assertThat(prometheus.alertsFiredSince(0))
                 .allSatisfy(alert -> assertThat(alert).startsWith("QuorumgateScrapesFail{"));
     }
 
     @Test
     @Tag("long")
-    void noRequestFailsBehindNginx(TestRun run) throws Exception {
+    void requestsSurviveNodeLossBehindNginx(TestRun run) throws Exception {
         ComposedCluster compose = ComposedCluster.start(run);
         TestCluster cluster = compose.cluster();
-        Scenario scenario = Scenario.begin(run, cluster);
+        Scenario scenario = Scenario.start(run, cluster);
         Gateway balancer = compose.startNginx();
-        PushLoad load = scenario.load(balancer);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        PushLoad load = scenario.startLoad(balancer);
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
 
         ClusterNode killed = cluster.leader();
         killed.kill();
         exportOverGrpc(URI.create(balancer.url()).getHost() + ":4317");
         assertThat(balancer.scrapePushed().text())
-                .containsPattern("(?m)^" + EXPORTED + "\\{.*} " + EXPORTS_EACH_PHASE + "$");
-        load.awaitMore(PUSHES_EACH_PHASE);
-        for (int i = 0; i < 2 * cluster.all().size(); i++) {
+                .containsPattern("(?m)^" + EXPORTED_METRIC + "\\{.*} " + EXPORTS_EACH_PHASE + "$");
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        for (int i = 0; i < 2 * cluster.allNodes().size(); i++) {
             assertThat(balancer.get("/api/v1/metrics").status()).isEqualTo(200);
         }
-        startAndAwait(killed, load);
+        startAndAwaitPushes(killed, load);
         drainStopAndRestart(cluster, cluster.leader(), load);
 
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     /**
@@ -116,7 +116,7 @@ class ComposeTest {
             for (int i = 0; i < EXPORTS_EACH_PHASE; i++) {
                 assertThat(MetricsServiceGrpc.newBlockingStub(channel)
                                 .withDeadlineAfter(1, TimeUnit.MINUTES)
-                                .export(oneRun())
+                                .export(buildIncrementExport())
                                 .hasPartialSuccess())
                         .isFalse();
             }
@@ -125,7 +125,7 @@ class ComposeTest {
         }
     }
 
-    private static ExportMetricsServiceRequest oneRun() {
+    private static ExportMetricsServiceRequest buildIncrementExport() {
         long now = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
         ResourceMetrics.Builder resource = request.addResourceMetricsBuilder();
@@ -150,31 +150,31 @@ class ComposeTest {
     private static void killAndRestart(ClusterNode node, PushLoad load, String grpc) throws Exception {
         node.kill();
         exportOverGrpc(grpc);
-        load.awaitMore(PUSHES_EACH_PHASE);
-        startAndAwait(node, load);
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        startAndAwaitPushes(node, load);
     }
 
     private static void drainStopAndRestart(TestCluster cluster, ClusterNode node, PushLoad load) throws Exception {
-        cluster.cli().require("drain", node.name());
+        cluster.cli().runChecked("drain", node.name());
         assertThat(node.process().stop()).isZero();
-        load.awaitMore(PUSHES_EACH_PHASE);
-        startAndAwait(node, load);
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        startAndAwaitPushes(node, load);
     }
 
-    private static void startAndAwait(ClusterNode node, PushLoad load) throws Exception {
+    private static void startAndAwaitPushes(ClusterNode node, PushLoad load) throws Exception {
         node.start();
         TestCluster.awaitReady(node);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
     }
 
     private static void assertNoGapAndNoReset(TestRun run, Prometheus prometheus) {
-        List<Sample> scrapes = prometheus.history("up{job=\"pushed\"}").get(0).samples();
-        run.note(scrapes.size() + " scrapes through HAProxy");
+        List<Sample> scrapes = prometheus.queryHistory("up{job=\"pushed\"}").get(0).samples();
+        run.logNote(scrapes.size() + " scrapes through HAProxy");
         assertThat(scrapes).allSatisfy(scrape -> assertThat(scrape.value()).isEqualTo(1));
-        assertThat(prometheus.value("sum(resets(" + PUSHED + "[1h]))")).isZero();
+        assertThat(prometheus.queryValue("sum(resets(" + PUSHED_METRIC + "[1h]))")).isZero();
         List<Long> times = scrapes.stream().map(Sample::millis).toList();
         long last = times.get(times.size() - 1);
-        for (Series series : prometheus.history(PUSHED)) {
+        for (Series series : prometheus.queryHistory(PUSHED_METRIC)) {
             // Ignore the samples of any scrape that ran between the two queries.
             assertThat(series.samples().stream().map(Sample::millis).filter(time -> time <= last))
                     .as("%s: a sample of each scrape", series.labels())

@@ -25,104 +25,104 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 class DebianTakeoverTest {
-    private static final String FILE = "/var/lib/prometheus/pushgateway.data";
-    private static final String FLAGS = "/etc/default/prometheus-pushgateway";
+    private static final String PERSISTENCE_FILE = "/var/lib/prometheus/pushgateway.data";
+    private static final String PUSHGATEWAY_DEFAULTS = "/etc/default/prometheus-pushgateway";
 
     @TempDir
     Path root;
 
     @BeforeEach
-    void installThePushgateway() throws IOException {
-        write(FILE, "groups");
+    void installFakePushgateway() throws IOException {
+        write(PERSISTENCE_FILE, "groups");
         write("/bin/systemctl", "echo ${STATE:-inactive}");
         write("/bin/setpriv", "shift 3; \"$@\"");
         write("/bin/chgrp", "");
     }
 
     @Test
-    void aNewNodeGetsACopyOfTheDefaultFile() throws Exception {
-        assertThat(run(0)).contains("taking over", FILE);
+    void copiesDefaultPersistenceFileForNewNode() throws Exception {
+        assertThat(runPrepareTakeover(0)).contains("taking over", PERSISTENCE_FILE);
 
-        assertThat(copy()).hasContent("groups");
-        assertThat(Files.getPosixFilePermissions(copy())).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
-        assertThat(copy().resolveSibling("environment")).hasContent("QUORUMGATE_PERSISTENCE_FILE=" + copy());
+        assertThat(copiedFile()).hasContent("groups");
+        assertThat(Files.getPosixFilePermissions(copiedFile())).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(copiedFile().resolveSibling("environment")).hasContent("QUORUMGATE_PERSISTENCE_FILE=" + copiedFile());
     }
 
     @Test
-    void readsTheFlagsOfThePushgateway() throws Exception {
-        write(FLAGS, "#ARGS=--persistence.file=/old\nARGS=\"--log.level=warn \\\n  --persistence.file '/srv/pg'\"\n");
+    void readsPersistenceFilePathFromPushgatewayFlags() throws Exception {
+        write(PUSHGATEWAY_DEFAULTS, "#ARGS=--persistence.file=/old\nARGS=\"--log.level=warn \\\n  --persistence.file '/srv/pg'\"\n");
         write("/srv/pg", "other groups");
 
-        assertThat(run(0)).contains("do not apply");
-        assertThat(copy()).hasContent("other groups");
+        assertThat(runPrepareTakeover(0)).contains("do not apply");
+        assertThat(copiedFile()).hasContent("other groups");
     }
 
     @Test
-    void waitsForAPushgatewayOnlyIfItHasTheSamePort() throws Exception {
-        assertThat(run(1, "STATE=active")).contains("uses port 9091", "systemctl disable --now");
-        run(1, "STATE=deactivating", "QUORUMGATE_WEB_LISTEN_ADDRESS=127.0.0.1:9091");
-        assertThat(run(0, "STATE=active", "QUORUMGATE_WEB_LISTEN_ADDRESS=:9092"))
+    void runningPushgatewayBlocksStartupOnlyOnSamePort() throws Exception {
+        assertThat(runPrepareTakeover(1, "STATE=active")).contains("uses port 9091", "systemctl disable --now");
+        runPrepareTakeover(1, "STATE=deactivating", "QUORUMGATE_WEB_LISTEN_ADDRESS=127.0.0.1:9091");
+        assertThat(runPrepareTakeover(0, "STATE=active", "QUORUMGATE_WEB_LISTEN_ADDRESS=:9092"))
                 .contains("quorumgate import");
 
-        assertThat(copy()).doesNotExist();
+        assertThat(copiedFile()).doesNotExist();
     }
 
     @Test
-    void aUsedDirectoryGetsTheFileOnlyAfterAnInterruptedTakeover() throws Exception {
+    void skipsUsedDataDirectoryUnlessTakeoverWasInterrupted() throws Exception {
         write("/var/lib/quorumgate/identity", "");
-        assertThat(run(0)).isEmpty();
+        assertThat(runPrepareTakeover(0)).isEmpty();
 
         write("/var/lib/quorumgate/takeover", "begun\n");
-        assertThat(run(0)).contains("taking over");
+        assertThat(runPrepareTakeover(0)).contains("taking over");
     }
 
     @Test
-    void theOperatorChoosesTheFile() throws Exception {
-        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=")).isEmpty();
-        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=/other")).isEmpty();
-        assertThat(run(0, "QUORUMGATE_PERSISTENCE_FILE=" + FILE)).contains("taking over");
+    void skipsTakeoverIfPersistenceFileVariableIsEmptyOrDiffers() throws Exception {
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=")).isEmpty();
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=/other")).isEmpty();
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=" + PERSISTENCE_FILE)).contains("taking over");
     }
 
     @Test
-    void protectedGroupsDoNotGoToAnOpenNode() throws Exception {
-        write(FLAGS, "ARGS=--web.config.file=/etc/web.yml");
+    void skipsTakeoverFromSecuredPushgatewayToUnsecuredNode() throws Exception {
+        write(PUSHGATEWAY_DEFAULTS, "ARGS=--web.config.file=/etc/web.yml");
 
-        assertThat(run(0)).contains("is not read", "quorumgate import " + FILE);
-        assertThat(copy()).doesNotExist();
-        assertThat(run(0, "QUORUMGATE_WEB_CONFIG_FILE=/etc/web.yml")).contains("taking over");
+        assertThat(runPrepareTakeover(0)).contains("is not read", "quorumgate import " + PERSISTENCE_FILE);
+        assertThat(copiedFile()).doesNotExist();
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_WEB_CONFIG_FILE=/etc/web.yml")).contains("taking over");
     }
 
     @Test
-    void theFileOfFlagsCountsLikeTheVariables() throws Exception {
-        write(FLAGS, "ARGS=--web.config.file=/etc/web.yml");
+    void honorsFlagsFileLikeEnvironmentVariables() throws Exception {
+        write(PUSHGATEWAY_DEFAULTS, "ARGS=--web.config.file=/etc/web.yml");
         write(
                 "/etc/quorumgate/flags",
                 "#--persistence.file=\n--web.config.file=/etc/web.yml\r\n--web.listen-address=:9092\n");
-        assertThat(run(0, "STATE=active")).contains("quorumgate import");
-        assertThat(run(0)).contains("taking over");
+        assertThat(runPrepareTakeover(0, "STATE=active")).contains("quorumgate import");
+        assertThat(runPrepareTakeover(0)).contains("taking over");
 
         write("/etc/quorumgate/flags", "--persistence.file=\n--web.config.file=/etc/web.yml\n");
-        assertThat(run(0)).isEmpty();
+        assertThat(runPrepareTakeover(0)).isEmpty();
 
-        write("/etc/quorumgate/flags", "--persistence.file=" + FILE + "\n--web.config.file=/etc/web.yml\n");
-        assertThat(run(1)).contains("remove --persistence.file");
+        write("/etc/quorumgate/flags", "--persistence.file=" + PERSISTENCE_FILE + "\n--web.config.file=/etc/web.yml\n");
+        assertThat(runPrepareTakeover(1)).contains("remove --persistence.file");
     }
 
     @Test
-    void readsCommentsAndQuotesAsTheNodeDoes() throws Exception {
+    void parsesCommentsAndQuotesInFlagsFile() throws Exception {
         write("/etc/quorumgate/flags", "--log.level=info # was --persistence.file=/old\n");
-        assertThat(run(0)).contains("taking over");
+        assertThat(runPrepareTakeover(0)).contains("taking over");
 
-        write(FLAGS, "ARGS=--web.config.file=/etc/web.yml");
+        write(PUSHGATEWAY_DEFAULTS, "ARGS=--web.config.file=/etc/web.yml");
         write("/etc/quorumgate/flags", "--log.level=info #later: --web.config.file=/etc/web.yml\n");
-        assertThat(run(0)).contains("is not read");
+        assertThat(runPrepareTakeover(0)).contains("is not read");
 
         write("/srv/q/identity", "");
         write("/etc/quorumgate/flags", "--storage.path = \"/srv/q\" \\\n");
-        assertThat(run(0)).isEmpty();
+        assertThat(runPrepareTakeover(0)).isEmpty();
     }
 
-    private Path copy() {
+    private Path copiedFile() {
         return root.resolve("run/quorumgate-takeover/pushgateway.data");
     }
 
@@ -132,7 +132,7 @@ class DebianTakeoverTest {
         Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
     }
 
-    private String run(int exitCode, String... variables) throws Exception {
+    private String runPrepareTakeover(int exitCode, String... variables) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of("env", "-i", "PATH=" + root + "/bin:/usr/bin:/bin", "DPKG_ROOT=" + root));
         command.addAll(List.of(variables));

@@ -35,23 +35,23 @@ class DeploymentFilesTest {
     private static final Gson GSON = new Gson();
 
     @Test
-    void theComposeFileMatchesItsSchema() throws Exception {
+    void composeFileMatchesSchema() throws Exception {
         // Remove the schema's unused "id" keywords, which belong to an older JSON Schema draft.
-        String schema = Files.readString(ClientTools.library("compose").resolve("compose-spec.json"))
+        String schema = Files.readString(ClientTools.fetchLibrary("compose").resolve("compose-spec.json"))
                 .replaceAll("\"id\": *\"[^\"]*\",", "");
         Map<String, Object> document = new HashMap<>(ComposeFile.read().document());
         assertThat(document.remove("name")).as("newer than that schema").isEqualTo("quorumgate");
 
-        assertThat(problems(schema, GSON.toJson(document))).isEmpty();
+        assertThat(validateAgainstSchema(schema, GSON.toJson(document))).isEmpty();
 
         JsonObject misspelt = GSON.toJsonTree(document).getAsJsonObject();
         misspelt.getAsJsonObject("services").getAsJsonObject("balancer").addProperty("volume", "a:b");
-        assertThat(problems(schema, GSON.toJson(misspelt))).isNotEmpty();
+        assertThat(validateAgainstSchema(schema, GSON.toJson(misspelt))).isNotEmpty();
     }
 
     /** Podman and CRI-O do not default to Docker's registry. The node image is exempt, because it is built locally. */
     @Test
-    void imagesThatArePulledNameTheirRegistry() throws Exception {
+    void pulledImagesSpecifyRegistry() throws Exception {
         Pattern image = Pattern.compile("(?m)^(?: *image: |ARG BASE=)(?!quorumgate\\b)(\\S+)");
 
         for (String file : List.of("compose.yaml", "Dockerfile", "kubernetes/quorumgate.yaml")) {
@@ -65,12 +65,12 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void theirFlagsAndCommandsExist() throws Exception {
+    void environmentVariablesMatchExistingFlags() throws Exception {
         Build.publishNodeJar();
-        String help = Shell.require(
+        String help = Shell.runChecked(
                 List.of(DOCKER.resolveSibling("scripts/quorumgate").toString(), "serve", "--help"));
         // These variables are not node flags. They configure CLI commands, HAProxy or the JVM.
-        Set<String> others = Set.of(
+        Set<String> nonFlagVariables = Set.of(
                 "QUORUMGATE_MAINTENANCE",
                 "QUORUMGATE_ENDPOINTS",
                 "QUORUMGATE_GRPC_",
@@ -90,7 +90,7 @@ class DeploymentFilesTest {
                 "Dockerfile")) {
             Matcher variable = Pattern.compile("QUORUMGATE_[A-Z_]{3,}").matcher(Files.readString(DOCKER.resolve(file)));
             while (variable.find()) {
-                if (!others.contains(variable.group())) {
+                if (!nonFlagVariables.contains(variable.group())) {
                     assertThat(help).as(file).contains("(" + variable.group() + ")");
                 }
             }
@@ -98,8 +98,8 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void systemdAcceptsTheUnitAsWellSandboxed(@TempDir Path directory) throws Exception {
-        assumeTrue(Shell.has("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
+    void systemdUnitIsValidAndSandboxed(@TempDir Path directory) throws Exception {
+        assumeTrue(Shell.isOnPath("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
         // systemd-analyze also checks that the executable exists.
         Path unit = Files.writeString(
                 directory.resolve("quorumgate.service"),
@@ -107,22 +107,22 @@ class DeploymentFilesTest {
                         .replace("/opt/quorumgate/bin/quorumgate", Build.root() + "/scripts/launcher"));
 
         Shell.Result verified = Shell.run(List.of("systemd-analyze", "verify", "--man=no", unit.toString()));
-        Shell.Result exposed =
+        Shell.Result securityReport =
                 Shell.run(List.of("systemd-analyze", "security", "--offline=yes", "--threshold=20", unit.toString()));
 
         assertThat(verified.output()).doesNotContain("quorumgate.service:");
         assertThat(verified.exitCode()).as(verified.output()).isZero();
-        assertThat(exposed.exitCode()).as(exposed.output()).isZero();
+        assertThat(securityReport.exitCode()).as(securityReport.output()).isZero();
     }
 
-    private static Set<ValidationMessage> problems(String schema, String json) {
+    private static Set<ValidationMessage> validateAgainstSchema(String schema, String json) {
         return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V201909)
                 .getSchema(schema)
                 .validate(json, InputFormat.JSON);
     }
 
     @Test
-    void theChartHasTheVersionOfTheProgram() {
+    void chartVersionMatchesProjectVersion() {
         assertThat(Build.root().resolve("docker/helm/quorumgate/Chart.yaml"))
                 .content()
                 .contains("\nversion: " + Build.version() + "\nappVersion: " + Build.version() + "\n");

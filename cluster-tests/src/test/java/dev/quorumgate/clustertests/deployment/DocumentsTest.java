@@ -42,14 +42,14 @@ class DocumentsTest {
 
     private static final Pattern REMOVED_FROM_PACKAGES = Pattern.compile("rm -r \\S*/docs/\\{(.*?)}");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
-    private static final Set<String> NOT_OURS = Set.of("target", ".git", "node_modules");
+    private static final Set<String> IGNORED_DIRECTORIES = Set.of("target", ".git", "node_modules");
 
     @Test
-    void linksHaveTargets() throws IOException {
-        List<Path> documents = documents();
+    void hasNoBrokenLinks() throws IOException {
+        List<Path> documents = findMarkdownFiles();
 
         assertThat(documents).hasSizeGreaterThan(10);
-        assertThat(brokenLinks(documents)).isEmpty();
+        assertThat(findBrokenLinks(documents)).isEmpty();
     }
 
     /**
@@ -57,9 +57,9 @@ class DocumentsTest {
      * running the commands would not reveal this.
      */
     @Test
-    void sudoOnAnotherMachineHasATerminalToAskForThePassword() throws IOException {
+    void sshCommandsWithSudoAllocateTerminal() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Path document : documents()) {
+        for (Path document : findMarkdownFiles()) {
             lines.addAll(Files.readAllLines(document));
         }
 
@@ -70,17 +70,17 @@ class DocumentsTest {
     }
 
     @Test
-    void theManualDoesNotLinkToPagesThatPackagesLeaveOut() throws IOException {
+    void manualDoesNotLinkToPagesOmittedFromPackages() throws IOException {
         Path docs = Build.root().resolve("docs");
-        Predicate<Path> isLeftOut = leftOutOfPackages(docs);
-        List<Path> manual = documents().stream()
+        Predicate<Path> isOmitted = readPackageExclusions(docs);
+        List<Path> manual = findMarkdownFiles().stream()
                 .filter(document -> document.startsWith(docs))
-                .filter(isLeftOut.negate())
+                .filter(isOmitted.negate())
                 .toList();
 
         assertThat(manual).hasSizeGreaterThan(10).doesNotContain(docs.resolve("CONTRIBUTING.md"));
         for (Path page : manual) {
-            assertThat(links(page)).as("links of %s", page).noneMatch(link -> isLeftOut.test(target(page, link)));
+            assertThat(extractLocalLinks(page)).as("links of %s", page).noneMatch(link -> isOmitted.test(resolveLinkTarget(page, link)));
         }
     }
 
@@ -88,7 +88,7 @@ class DocumentsTest {
      * Returns a predicate for the pages that packages omit. Reads the list from {@code scripts/package}, because
      * building a package is too slow for every test run.
      */
-    private static Predicate<Path> leftOutOfPackages(Path docs) throws IOException {
+    private static Predicate<Path> readPackageExclusions(Path docs) throws IOException {
         Matcher removed =
                 REMOVED_FROM_PACKAGES.matcher(Files.readString(Build.root().resolve("scripts/package")));
         assertThat(removed.find()).as("scripts/package removes pages from docs").isTrue();
@@ -101,12 +101,12 @@ class DocumentsTest {
     @Test
     void documentedCommandsExist(TestRun run) throws Exception {
         Set<List<String>> commands = new LinkedHashSet<>();
-        for (Path document : documents()) {
+        for (Path document : findMarkdownFiles()) {
             if (Stream.of("docker", "docs")
                     .anyMatch(directory -> document.startsWith(Build.root().resolve(directory)))) {
                 COMMAND.matcher(Files.readString(document).replace("\\\n", " "))
                         .results()
-                        .map(command -> words(command.group(1)))
+                        .map(command -> splitShellWords(command.group(1)))
                         .forEach(commands::add);
             }
         }
@@ -114,16 +114,16 @@ class DocumentsTest {
 
         assertThat(commands).hasSizeGreaterThan(20).contains(List.of("alarm", "list"));
         for (List<String> command : commands) {
-            assertThat(errors(cli, command)).as("%s", command).isEmpty();
+            assertThat(findUsageErrors(cli, command)).as("%s", command).isEmpty();
         }
-        assertThat(errors(cli, List.of("alarm", "lists"))).isNotEmpty();
-        assertThat(errors(cli, List.of("alarms", "list"))).isNotEmpty();
-        assertThat(errors(cli, List.of("alarm", "list", "--of=n1"))).isNotEmpty();
+        assertThat(findUsageErrors(cli, List.of("alarm", "lists"))).isNotEmpty();
+        assertThat(findUsageErrors(cli, List.of("alarms", "list"))).isNotEmpty();
+        assertThat(findUsageErrors(cli, List.of("alarm", "list", "--of=n1"))).isNotEmpty();
     }
 
     /** Returns an error for each subcommand or flag in {@code command} that its {@code --help} output does not list. */
-    private static List<String> errors(Cli cli, List<String> command) throws Exception {
-        Cli.Result help = cli.run(withHelp(command));
+    private static List<String> findUsageErrors(Cli cli, List<String> command) throws Exception {
+        Cli.Result help = cli.run(withHelpFlag(command));
         List<String> errors = new ArrayList<>();
         if (help.exitCode() != 0) {
             errors.add(help.toString());
@@ -144,7 +144,7 @@ class DocumentsTest {
      * Splits a shell command line into words, and drops a trailing comment. A shell variable used as a flag value is
      * replaced by a number.
      */
-    private static List<String> words(String line) {
+    private static List<String> splitShellWords(String line) {
         return WORD.matcher(line.replaceFirst("\\s+# .*", ""))
                 .results()
                 .map(word -> word.group(1) == null ? word.group(2) : word.group(1))
@@ -152,16 +152,16 @@ class DocumentsTest {
                 .toList();
     }
 
-    private static String[] withHelp(List<String> command) {
+    private static String[] withHelpFlag(List<String> command) {
         return Stream.concat(command.stream(), Stream.of("--help")).toArray(String[]::new);
     }
 
     /** Returns the broken links in the given documents, each prefixed with its document's path. */
-    static List<String> brokenLinks(List<Path> documents) throws IOException {
+    static List<String> findBrokenLinks(List<Path> documents) throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path document : documents) {
-            for (String link : links(document)) {
-                if (!leadsSomewhere(document, link)) {
+            for (String link : extractLocalLinks(document)) {
+                if (!isValidLink(document, link)) {
                     broken.add(document + ": " + link);
                 }
             }
@@ -170,7 +170,7 @@ class DocumentsTest {
     }
 
     /** Returns a document's links to local files, ignoring link syntax inside code. */
-    private static List<String> links(Path document) throws IOException {
+    private static List<String> extractLocalLinks(Path document) throws IOException {
         return LINK.matcher(CODE.matcher(Files.readString(document)).replaceAll(""))
                 .results()
                 .map(link -> link.group(1))
@@ -179,18 +179,18 @@ class DocumentsTest {
     }
 
     /** Returns true if the link's target file exists and contains the link's heading anchor, if any. */
-    private static boolean leadsSomewhere(Path document, String link) throws IOException {
-        Path target = target(document, link);
+    private static boolean isValidLink(Path document, String link) throws IOException {
+        Path target = resolveLinkTarget(document, link);
         int hash = link.indexOf('#');
-        return Files.exists(target) && (hash < 0 || anchors(target).contains(link.substring(hash + 1)));
+        return Files.exists(target) && (hash < 0 || readHeadingAnchors(target).contains(link.substring(hash + 1)));
     }
 
-    private static Path target(Path document, String link) {
+    private static Path resolveLinkTarget(Path document, String link) {
         String file = link.split("#", 2)[0];
         return file.isEmpty() ? document : document.resolveSibling(file).normalize();
     }
 
-    private static Set<String> anchors(Path document) throws IOException {
+    private static Set<String> readHeadingAnchors(Path document) throws IOException {
         try (Stream<String> lines = Files.lines(document)) {
             return lines.filter(line -> line.matches("#+ .*"))
                     .map(line -> line.replaceFirst("#+ ", "")
@@ -201,12 +201,12 @@ class DocumentsTest {
         }
     }
 
-    private static List<Path> documents() throws IOException {
-        return Directories.filesBelow(Build.root()).stream()
+    private static List<Path> findMarkdownFiles() throws IOException {
+        return Directories.listRecursively(Build.root()).stream()
                 .filter(file -> file.toString().endsWith(".md"))
                 .filter(file -> {
                     String path = "/" + Build.root().relativize(file);
-                    return NOT_OURS.stream().noneMatch(directory -> path.contains("/" + directory + "/"));
+                    return IGNORED_DIRECTORIES.stream().noneMatch(directory -> path.contains("/" + directory + "/"));
                 })
                 .toList();
     }

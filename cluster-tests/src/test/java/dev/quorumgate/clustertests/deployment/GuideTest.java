@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.deployment;
 
-import static dev.quorumgate.clustertests.deployment.ManualCluster.HOSTS;
+import static dev.quorumgate.clustertests.deployment.DocumentedCluster.HOSTS;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.BALANCER;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.GATEWAY;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.OPERATOR;
@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import dev.quorumgate.clustertests.harness.shipped.Machines;
 import dev.quorumgate.clustertests.harness.shipped.Procedure;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>Method: read the commands from the guide, and run them on {@link Machines} that host the documented cluster with
  * access rules. For each section, cause the problem that it describes, run its commands on the appropriate machine, and
- * check the result. An unexecuted command or an untested section fails the test. {@link ServiceTest} covers the initial
+ * check the result. An unexecuted command or an untested section fails the test. {@link SystemdServiceTest} covers the initial
  * setup and changes under load.
  */
 @ClusterTest
@@ -56,7 +56,7 @@ class GuideTest {
             "Restore a cluster",
             "Ports below 1024");
     private static final List<String> IN_TRY_DEB = List.of("Thread dumps, heap dumps and profiles");
-    private static final List<String> HERE = List.of(
+    private static final List<String> IN_THIS_TEST = List.of(
             "Operating Quorumgate",
             "Start a cluster",
             "Routine checks",
@@ -75,14 +75,14 @@ class GuideTest {
             "Compare the data of the members");
 
     @Test
-    void eachSectionIsRunByATest() throws IOException {
+    void everyGuideSectionIsCoveredByTest() throws IOException {
         Path docs = Build.root().resolve("docs");
         try (Stream<Path> tasks = Files.list(docs.resolve("operating"))) {
             Path[] pages = Stream.concat(Stream.of(docs.resolve("clustering.md"), docs.resolve("operating.md")), tasks)
                     .toArray(Path[]::new);
 
             assertThat(Guide.read(pages).sections())
-                    .containsExactlyInAnyOrderElementsOf(Stream.of(HERE, IN_SERVICE_TEST, IN_TRY_DEB)
+                    .containsExactlyInAnyOrderElementsOf(Stream.of(IN_THIS_TEST, IN_SERVICE_TEST, IN_TRY_DEB)
                             .flatMap(List::stream)
                             .toList());
         }
@@ -91,123 +91,123 @@ class GuideTest {
     /** Runs several procedures on one shared cluster, because none of them changes the initial members. */
     @Tag("long")
     @Test
-    void dailyWork(TestRun run) throws Exception {
+    void backupRestartAndMembershipProceduresSucceed(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
-        ManualCluster cluster = start(machines);
+        DocumentedCluster cluster = startCluster(machines);
 
-        backups(machines);
-        lostNodeAndEachDay(machines, cluster);
-        restartsAndAnIsolatedNode(machines, cluster);
-        furtherMembers(machines, cluster);
+        runBackupProcedures(machines);
+        runNodeDownAndRoutineChecks(machines, cluster);
+        runRestartAndFaultProcedures(machines, cluster);
+        runAddMemberProcedure(machines, cluster);
     }
 
-    private static void backups(Machines machines) throws Exception {
+    private static void runBackupProcedures(Machines machines) throws Exception {
         Procedure rehearsal = new Procedure(machines, BACKUPS, "Take a backup and rehearse a restore");
-        rehearsal.next(OPERATOR);
-        rehearsal.next(OPERATOR);
-        rehearsal.next(OPERATOR);
-        NodeProcess rehearsed = machines.start(OPERATOR, rehearsal.take());
-        rehearsal.end();
-        Waiting.untilAsserted(
+        rehearsal.runNext(OPERATOR);
+        rehearsal.runNext(OPERATOR);
+        rehearsal.runNext(OPERATOR);
+        NodeProcess rehearsalNode = machines.start(OPERATOR, rehearsal.takeCommand());
+        rehearsal.assertAllCommandsRun();
+        Await.untilAsserted(
                 "the node of the rehearsal serves",
                 () -> assertThat(
                                 machines.run(OPERATOR, "curl -sSf -g 'http://127.0.0.1:23511/metrics?collect[]=pushed'")
                                         .output())
-                        .contains(series("etl", 3)));
-        rehearsed.kill();
+                        .contains(sampleLine("etl", 3)));
+        rehearsalNode.kill();
 
         push(machines, "host1", "etl", 9);
         push(machines, "host1", "db", 5);
-        assertThat(machines.gateway("host1").delete("/job/etl").status()).isEqualTo(202);
-        machines.require(
+        assertThat(machines.pushClient("host1").delete("/job/etl").status()).isEqualTo(202);
+        machines.runChecked(
                 OPERATOR,
                 "scp monday.qgb host1: && ssh host1 sudo install -D -m 600 -t /var/backups/quorumgate monday.qgb");
-        new Procedure(machines, BACKUPS, "Recover deleted groups").rest("host1");
-        assertThat(scrape(machines, "host3")).contains(series("etl", 3), series("db", 5));
-        new Procedure(machines, OPERATING, "Compare the data of the members").rest(OPERATOR);
+        new Procedure(machines, BACKUPS, "Recover deleted groups").runRemaining("host1");
+        assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 3), sampleLine("db", 5));
+        new Procedure(machines, OPERATING, "Compare the data of the members").runRemaining(OPERATOR);
     }
 
-    private static void lostNodeAndEachDay(Machines machines, ManualCluster cluster) throws Exception {
-        Procedure down = new Procedure(machines, FAILURES, "One node is down");
+    private static void runNodeDownAndRoutineChecks(Machines machines, DocumentedCluster cluster) throws Exception {
+        Procedure nodeDown = new Procedure(machines, FAILURES, "One node is down");
         cluster.kill("host3");
-        assertThat(machines.require(OPERATOR, "! " + down.take())).containsPattern("error +host3");
+        assertThat(machines.runChecked(OPERATOR, "! " + nodeDown.takeCommand())).containsPattern("error +host3");
         push(machines, "host1", "etl", 4);
-        down.rest("host3");
-        assertThat(scrape(machines, "host3")).contains(series("etl", 4));
-        assertThat(new Procedure(machines, OPERATING, "Routine checks").rest(OPERATOR))
+        nodeDown.runRemaining("host3");
+        assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 4));
+        assertThat(new Procedure(machines, OPERATING, "Routine checks").runRemaining(OPERATOR))
                 .contains(HOSTS);
     }
 
-    private static void restartsAndAnIsolatedNode(Machines machines, ManualCluster cluster) throws Exception {
+    private static void runRestartAndFaultProcedures(Machines machines, DocumentedCluster cluster) throws Exception {
         cluster.restart("host1");
-        assertThat(scrape(machines, "host1")).contains(series("etl", 4));
-        new Procedure(machines, UPGRADES, "Roll back a failed upgrade").rest(OPERATOR);
+        assertThat(scrape(machines, "host1")).contains(sampleLine("etl", 4));
+        new Procedure(machines, UPGRADES, "Roll back a failed upgrade").runRemaining(OPERATOR);
 
         machines.isolate("host1", HOSTS);
         machines.awaitReady("host2");
-        Procedure cut = new Procedure(machines, FAILURES, "Network partition");
-        cut.next(OPERATOR);
-        assertThat(cut.next(OPERATOR)).contains("host1");
+        Procedure partition = new Procedure(machines, FAILURES, "Network partition");
+        partition.runNext(OPERATOR);
+        assertThat(partition.runNext(OPERATOR)).contains("host1");
         machines.heal();
-        cut.rest(OPERATOR);
+        partition.runRemaining(OPERATOR);
 
-        new Procedure(machines, FAILURES, "Clock skew").rest(OPERATOR);
-        new Procedure(machines, FAILURES, "Wrong MTU").rest("host2");
-        new Procedure(machines, "docs/operating/disk-and-memory.md", "Full disk").rest(OPERATOR);
+        new Procedure(machines, FAILURES, "Clock skew").runRemaining(OPERATOR);
+        new Procedure(machines, FAILURES, "Wrong MTU").runRemaining("host2");
+        new Procedure(machines, "docs/operating/disk-and-memory.md", "Full disk").runRemaining(OPERATOR);
     }
 
-    private static void furtherMembers(Machines machines, ManualCluster cluster) throws Exception {
+    private static void runAddMemberProcedure(Machines machines, DocumentedCluster cluster) throws Exception {
         machines.boot("host4", "host5");
-        Procedure added = new Procedure(machines, MEMBERS, "Add a member");
-        List<String> files = added.take(2);
+        Procedure addMember = new Procedure(machines, MEMBERS, "Add a member");
+        List<String> files = addMember.takeCommands(2);
         cluster.runAll(OPERATOR, files);
-        cluster.setUp("host4", added.take());
-        added.rest(OPERATOR);
+        cluster.setUpMember("host4", addMember.takeCommand());
+        addMember.runRemaining(OPERATOR);
 
         // The printed command includes the leader's flags, so the host needs only the files that those flags refer to.
         Matcher printed = Pattern.compile("quorumgate serve (.*)")
-                .matcher(machines.require(OPERATOR, "quorumgate member add host5 --dry-run"));
+                .matcher(machines.runChecked(OPERATOR, "quorumgate member add host5 --dry-run"));
         assertThat(printed.find()).isTrue();
         cluster.runAll(
                 OPERATOR,
                 files.stream().map(line -> line.replace("host4", "host5")).toList());
-        cluster.setUp(
+        cluster.setUpMember(
                 "host5",
                 "printf '%s\\n' " + printed.group(1).replace("EMPTY_FOLDER", "/var/lib/quorumgate")
                         + " | sudo tee /etc/quorumgate/flags");
-        machines.require(OPERATOR, "quorumgate member add host5 --promote --wait 60s");
+        machines.runChecked(OPERATOR, "quorumgate member add host5 --promote --wait 60s");
 
         for (String host : List.of("host4", "host5")) {
-            assertThat(scrape(machines, host)).contains(series("etl", 4));
+            assertThat(scrape(machines, host)).contains(sampleLine("etl", 4));
         }
     }
 
     @Tag("long")
     @Test
-    void theMajorityIsLost(TestRun run) throws Exception {
+    void recoveryProcedureRestoresClusterAfterQuorumLoss(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
-        ManualCluster cluster = start(machines);
-        List<String> others = HOSTS.subList(1, 3);
-        for (String host : others) {
+        DocumentedCluster cluster = startCluster(machines);
+        List<String> lostHosts = HOSTS.subList(1, 3);
+        for (String host : lostHosts) {
             cluster.kill(host);
-            machines.require(host, "sudo rm -r /var/lib/quorumgate");
+            machines.runChecked(host, "sudo rm -r /var/lib/quorumgate");
         }
 
-        Procedure lost = new Procedure(machines, RECOVERY, "Loss of quorum");
-        assertThat(cluster.runAll("host1", lost.take(4))).contains("quorumgate serve ", "--cluster.node-id=host1");
-        assertThat(scrape(machines, "host1")).contains(series("etl", 3));
-        cluster.balance(BALANCER);
+        Procedure recovery = new Procedure(machines, RECOVERY, "Loss of quorum");
+        assertThat(cluster.runAll("host1", recovery.takeCommands(4))).contains("quorumgate serve ", "--cluster.node-id=host1");
+        assertThat(scrape(machines, "host1")).contains(sampleLine("etl", 3));
+        cluster.setUpBalancer(BALANCER);
         push(machines, GATEWAY, "etl", 4);
 
-        String adding = lost.take();
-        lost.end();
-        for (String host : others) {
-            machines.require(host, "sudo systemctl start quorumgate");
-            machines.require(OPERATOR, adding.replace("host2", host));
+        String addCommand = recovery.takeCommand();
+        recovery.assertAllCommandsRun();
+        for (String host : lostHosts) {
+            machines.runChecked(host, "sudo systemctl start quorumgate");
+            machines.runChecked(OPERATOR, addCommand.replace("host2", host));
         }
-        assertThat(scrape(machines, "host3")).contains(series("etl", 4));
+        assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 4));
 
-        assertThat(machines.require(
+        assertThat(machines.runChecked(
                         "host1",
                         "sudo quorumgate backup restore /var/lib/quorumgate.recovered.qgb --storage.path other"
                                 + " --node host1 --members host1"))
@@ -216,17 +216,17 @@ class GuideTest {
 
     @Tag("long")
     @Test
-    void allAddressesChange(TestRun run) throws Exception {
+    void addressChangeProcedureKeepsData(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
-        ManualCluster cluster = start(machines);
+        DocumentedCluster cluster = startCluster(machines);
         for (String host : HOSTS) {
-            machines.require(host, "sudo systemctl stop quorumgate");
+            machines.runChecked(host, "sudo systemctl stop quorumgate");
         }
 
-        Procedure moved = new Procedure(machines, RECOVERY, "Change all addresses");
-        cluster.runAll("host1", moved.take(2));
-        cluster.runAll(OPERATOR, moved.take(2));
-        List<String> restore = moved.take(2);
+        Procedure addressChange = new Procedure(machines, RECOVERY, "Change all addresses");
+        cluster.runAll("host1", addressChange.takeCommands(2));
+        cluster.runAll(OPERATOR, addressChange.takeCommands(2));
+        List<String> restore = addressChange.takeCommands(2);
         for (String host : HOSTS.subList(1, 3)) {
             cluster.runAll(
                     host,
@@ -234,25 +234,25 @@ class GuideTest {
                             .map(line -> line.replace("--node host2", "--node " + host))
                             .toList());
         }
-        List<String> start = moved.take(3);
-        moved.end();
+        List<String> start = addressChange.takeCommands(3);
+        addressChange.assertAllCommandsRun();
         for (String host : HOSTS) {
             cluster.runAll(host, start);
         }
 
-        machines.require(OPERATOR, "quorumgate health --wait 60s --endpoints new1");
-        assertThat(scrape(machines, "host3")).contains(series("etl", 3));
+        machines.runChecked(OPERATOR, "quorumgate health --wait 60s --endpoints new1");
+        assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 3));
     }
 
-    private static ManualCluster start(Machines machines) throws Exception {
-        ManualCluster cluster = ManualCluster.start(machines);
+    private static DocumentedCluster startCluster(Machines machines) throws Exception {
+        DocumentedCluster cluster = DocumentedCluster.start(machines);
 
         push(machines, "host1", "etl", 3);
         return cluster;
     }
 
     private static void push(Machines machines, String host, String job, int value) throws Exception {
-        assertThat(machines.gateway(host)
+        assertThat(machines.pushClient(host)
                         .push("/job/" + job, "value " + value + "\n")
                         .status())
                 .isEqualTo(200);
@@ -263,11 +263,11 @@ class GuideTest {
         machines.awaitReady(host);
         String curl = "curl -sSf -g --cacert tls/ca.crt 'https://" + host + ":9091/metrics?collect[]=pushed'";
         assertThat(machines.run(OPERATOR, curl).output()).contains("401");
-        assertThat(machines.gateway(host).scrapePushed().status()).isEqualTo(403);
-        return machines.require(OPERATOR, curl + " -u prometheus:PROMETHEUS_PASSWORD");
+        assertThat(machines.pushClient(host).scrapePushed().status()).isEqualTo(403);
+        return machines.runChecked(OPERATOR, curl + " -u prometheus:PROMETHEUS_PASSWORD");
     }
 
-    private static String series(String job, int value) {
+    private static String sampleLine(String job, int value) {
         return "value{instance=\"\",job=\"" + job + "\"} " + value;
     }
 }

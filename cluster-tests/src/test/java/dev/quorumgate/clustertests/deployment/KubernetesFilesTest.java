@@ -1,12 +1,12 @@
 package dev.quorumgate.clustertests.deployment;
 
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.container;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.kind;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.selects;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.selectorMatches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -49,8 +49,8 @@ class KubernetesFilesTest {
     private static final Path MANIFEST = DOCKER.resolve("kubernetes/quorumgate.yaml");
 
     @Test
-    void theManifestMatchesTheChart() throws Exception {
-        String path = ClientTools.library("helm") + ":" + System.getenv("PATH");
+    void staticManifestMatchesRenderedChart() throws Exception {
+        String path = ClientTools.fetchLibrary("helm") + ":" + System.getenv("PATH");
 
         Shell.Result rendered =
                 Shell.run(List.of(DOCKER.resolve("kubernetes/render").toString()), Map.of("PATH", path), "");
@@ -61,12 +61,12 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void theManifestIsValid(@TempDir Path directory) throws Exception {
+    void staticManifestIsValid(@TempDir Path directory) throws Exception {
         Manifest manifest = Manifest.parse(Files.readString(MANIFEST));
 
-        requireSound(manifest, directory);
+        assertValidManifest(manifest, directory);
 
-        JsonObject container = container(manifest.workload("quorumgate"));
+        JsonObject container = firstContainer(manifest.workload("quorumgate"));
         container.add("readynessProbe", container.remove("readinessProbe"));
         assertThatThrownBy(manifest::validate).hasMessageContaining("readynessProbe");
     }
@@ -76,11 +76,11 @@ class KubernetesFilesTest {
      * claim templates.
      */
     @Test
-    void theManifestCanBeAppliedOverEarlierOnes() throws Exception {
-        JsonObject set = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
+    void immutableStatefulSetFieldsMatchEarlierReleases() throws Exception {
+        JsonObject statefulSet = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
 
-        JsonObject spec = set.getAsJsonObject("spec");
-        assertThat(at(spec, "selector")).hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
+        JsonObject spec = statefulSet.getAsJsonObject("spec");
+        assertThat(objectAt(spec, "selector")).hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
         assertThat(spec.get("serviceName").getAsString()).isEqualTo("quorumgate-nodes");
         assertThat(spec.get("podManagementPolicy").getAsString()).isEqualTo("Parallel");
         assertThat(spec.get("volumeClaimTemplates"))
@@ -89,7 +89,7 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void onlyTheMetadataOfEachObjectHasTheStandardLabels() throws Exception {
+    void standardLabelsAppearOnlyInObjectMetadata() throws Exception {
         String rendered = Chart.template("""
                 balancer: {kind: Deployment}
                 serviceAccount: {create: true}
@@ -101,20 +101,20 @@ class KubernetesFilesTest {
                 prometheusRule: {enabled: true}
                 grafanaDashboard: {enabled: true}
                 """).output();
-        JsonObject standard = json("""
+        JsonObject standard = parseJson("""
                 {'app.kubernetes.io/instance': quorumgate, 'app.kubernetes.io/managed-by': Helm,
                  'app.kubernetes.io/version': '%1$s', 'helm.sh/chart': 'quorumgate-%1$s'}
                 """.formatted(Build.version()));
 
         assertThat(Manifest.parse(rendered).objects()).isNotEmpty().allSatisfy(object -> {
-            assertThat(at(object, "metadata", "labels").asMap()).containsAllEntriesOf(standard.asMap());
+            assertThat(objectAt(object, "metadata", "labels").asMap()).containsAllEntriesOf(standard.asMap());
             assertThat(String.valueOf(object.get("spec"))).doesNotContain(standard.keySet());
         });
         assertThat(MANIFEST).content().contains("app.kubernetes.io/version").doesNotContain("managed-by", "helm.sh/");
     }
 
     @Test
-    void labelsInTheValuesReplaceTheStandardOnes() throws Exception {
+    void customLabelsOverrideStandardLabels() throws Exception {
         String rendered = Chart.template("""
                 serviceLabels: &own {app.kubernetes.io/version: own}
                 serviceAccountLabels: *own
@@ -142,22 +142,22 @@ class KubernetesFilesTest {
                 "image.registry=a.example,balancer.image.registry=b.example | a.example/quorumgate:VERSION | b.example/haproxy:3.2",
                 "image.repository=a.example/q,balancer.image.repository=b.example/h | a.example/q:VERSION | b.example/h:3.2",
             })
-    void namesTheImages(String values, String node, String balancer) throws Exception {
+    void buildsImageNamesFromRegistryRepositoryAndTag(String values, String node, String balancer) throws Exception {
         Manifest manifest =
                 Manifest.parse(Chart.template(List.of("--set=" + values)).output());
 
         assertThat(Stream.of("quorumgate", "quorumgate-balancer"))
                 .extracting(
-                        name -> container(manifest.workload(name)).get("image").getAsString())
+                        name -> firstContainer(manifest.workload(name)).get("image").getAsString())
                 .containsExactly(node.replace("VERSION", Build.version()), balancer);
     }
 
     @Test
-    void theNodesSpreadOverTheMachinesThatAcceptThem() throws Exception {
+    void spreadsPodsAcrossHostsHonoringTaints() throws Exception {
         JsonObject pod =
-                at(Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate"), "spec", "template", "spec");
+                objectAt(Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate"), "spec", "template", "spec");
 
-        assertThat(list(pod, "topologySpreadConstraints")).containsExactly(json("""
+        assertThat(objectList(pod, "topologySpreadConstraints")).containsExactly(parseJson("""
                 {maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: DoNotSchedule, nodeTaintsPolicy: Honor,
                  labelSelector: {matchLabels: {'app.kubernetes.io/name': quorumgate}}}
                 """));
@@ -168,7 +168,7 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void theNodesTrustOnlyTheProxiesInTheValues() throws Exception {
+    void setsTrustedProxiesOnlyIfConfigured() throws Exception {
         String variable = "QUORUMGATE_WEB_TRUSTED_PROXIES";
 
         Shell.Result rendered = Chart.template("trustedProxies: [10.244.0.0/16, 'fd00::/64']");
@@ -179,7 +179,7 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void theProfileReachesTheNodes() throws Exception {
+    void passesValidProfileToNodePods() throws Exception {
         Shell.Result rendered = Chart.template("profile: throughput");
 
         assertThat(environment(Manifest.parse(rendered.output()).workload("quorumgate")))
@@ -191,68 +191,68 @@ class KubernetesFilesTest {
 
     @ParameterizedTest
     @CsvSource({"1.27.0, false", "1.33.5, false", "1.34.0-gke.1, true"})
-    void trafficFallsBackToAnotherMachineInEachVersion(String version, boolean prefersOwn) throws Exception {
+    void serviceRoutesClusterWideAndPrefersSameNodeIfSupported(String version, boolean prefersSameNode) throws Exception {
         String rendered = Chart.template(List.of("--kube-version=" + version, "--set=service.type=NodePort"))
                 .output();
 
         assertThat(rendered).contains("internalTrafficPolicy: Cluster", "externalTrafficPolicy: Cluster");
-        assertThat(rendered.contains("trafficDistribution: PreferSameNode")).isEqualTo(prefersOwn);
+        assertThat(rendered.contains("trafficDistribution: PreferSameNode")).isEqualTo(prefersSameNode);
     }
 
     @Test
-    void passwordsRenderAlikeEachTime() throws Exception {
-        assertThat(example("password"))
+    void basicAuthConfigRendersDeterministically() throws Exception {
+        assertThat(renderExample("password"))
                 .contains("basic_auth_users")
                 .doesNotContain("change-me")
-                .isEqualTo(example("password"));
+                .isEqualTo(renderExample("password"));
     }
 
     @Test
-    void openShiftChoosesAllUsers() throws Exception {
-        assertThat(example("openshift")).contains("runAsNonRoot").doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
+    void openShiftExampleSetsNoUserOrGroupIds() throws Exception {
+        assertThat(renderExample("openshift")).contains("runAsNonRoot").doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
     }
 
     @Test
-    void aReleaseHasItsOwnJobTheAlertsAndTheDashboard(@TempDir Path directory) throws Exception {
-        Manifest manifest = Manifest.parse(example("scrape"));
-        JsonObject rule = manifest.of("PrometheusRule").get(0);
+    void rendersPerReleaseScrapeJobAlertsAndDashboard(@TempDir Path directory) throws Exception {
+        Manifest manifest = Manifest.parse(renderExample("scrape"));
+        JsonObject rule = manifest.objectsOfKind("PrometheusRule").get(0);
         Path rules = Files.writeString(
-                directory.resolve("rules.yml"), at(rule, "spec").toString());
+                directory.resolve("rules.yml"), objectAt(rule, "spec").toString());
 
-        assertThat(manifest.of("ServiceMonitor").toString()).contains("quorumgate/staging/quorumgate");
-        assertThat(at(rule, "metadata", "labels").keySet()).contains("release");
+        assertThat(manifest.objectsOfKind("ServiceMonitor").toString()).contains("quorumgate/staging/quorumgate");
+        assertThat(objectAt(rule, "metadata", "labels").keySet()).contains("release");
         assertThat(rules).content().contains("QuorumgateNoLeader", "quorumgate/staging/quorumgate");
-        Shell.require(List.of(ClientTools.peer("promtool").toString(), "check", "rules", rules.toString()));
-        assertThat(json(configuration(manifest, "quorumgate-dashboard").getOrDefault("quorumgate.json", "")))
-                .isEqualTo(Dashboard.shipped().json());
+        Shell.runChecked(List.of(ClientTools.fetchProgram("promtool").toString(), "check", "rules", rules.toString()));
+        assertThat(parseJson(configMapData(manifest, "quorumgate-dashboard").getOrDefault("quorumgate.json", "")))
+                .isEqualTo(Dashboard.load().json());
     }
 
-    private static String example(String name) throws Exception {
+    private static String renderExample(String name) throws Exception {
         return Chart.template(List.of(
                         "--namespace=staging", "--values=" + Chart.DIRECTORY.resolve("examples/" + name + ".yaml")))
                 .output();
     }
 
-    static Stream<List<String>> charts() throws IOException {
-        List<List<String>> charts = new ArrayList<>(List.of(
+    static Stream<List<String>> chartOptions() throws IOException {
+        List<List<String>> optionSets = new ArrayList<>(List.of(
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
                 List.of("--set=replicaCount=5,founded=true"),
                 List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
         try (Stream<Path> examples = Files.list(Chart.DIRECTORY.resolve("examples"))) {
-            examples.sorted().forEach(example -> charts.add(List.of("--values=" + example)));
+            examples.sorted().forEach(example -> optionSets.add(List.of("--values=" + example)));
         }
-        return charts.stream();
+        return optionSets.stream();
     }
 
     @ParameterizedTest
-    @MethodSource("charts")
-    void theChartIsValid(List<String> options, @TempDir Path directory) throws Exception {
+    @MethodSource("chartOptions")
+    void chartPassesLintAndRendersValidManifest(List<String> options, @TempDir Path directory) throws Exception {
         Shell.Result linted = Chart.lint(options);
         Shell.Result rendered = Chart.template(options);
 
         assertThat(linted.exitCode()).as(linted.output()).isZero();
         assertThat(rendered.exitCode()).as(rendered.output()).isZero();
-        requireSound(Manifest.parse(rendered.output()), directory);
+        assertValidManifest(Manifest.parse(rendered.output()), directory);
     }
 
     @ParameterizedTest
@@ -271,26 +271,26 @@ class KubernetesFilesTest {
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
                 "extraArgs={--otlp.grpc-listen-address=:4317} | the chart sets --otlp.grpc-listen-address",
             })
-    void theChartRefusesWhatItCannotDo(String value, String message) throws Exception {
+    void chartRejectsUnsupportedValues(String value, String message) throws Exception {
         Shell.Result rendered = Chart.template(List.of("--set=" + value.replace("=no", "=false")));
 
         assertThat(rendered.succeeded()).isFalse();
         assertThat(rendered.output()).contains(message);
     }
 
-    private static void requireSound(Manifest manifest, Path directory) throws Exception {
+    private static void assertValidManifest(Manifest manifest, Path directory) throws Exception {
         manifest.validate();
-        requireThatProbesRestartOnlyBrokenProcessesAndSoon(manifest);
-        requireThatSelectorsFindPods(manifest);
-        requireThatNodesFindEachOther(manifest);
-        requireThatTheBalancerFindsNodes(manifest);
-        requireThatGrpcReachesEachNode(manifest);
-        requireThatHaProxyUnderstands(manifest, directory);
-        for (JsonObject monitor : manifest.of("ServiceMonitor")) {
-            assertThat(manifest.of("Service"))
+        assertProbeScopeAndGracePeriod(manifest);
+        assertSelectorsMatchPods(manifest);
+        assertMemberAddresses(manifest);
+        assertBalancerBackends(manifest);
+        assertGrpcReachesEachNode(manifest);
+        assertValidHaProxyConfig(manifest, directory);
+        for (JsonObject monitor : manifest.objectsOfKind("ServiceMonitor")) {
+            assertThat(manifest.objectsOfKind("Service"))
                     .as(name(monitor))
                     .filteredOn(service ->
-                            selects(at(monitor, "spec", "selector", "matchLabels"), at(service, "metadata", "labels")))
+                            selectorMatches(objectAt(monitor, "spec", "selector", "matchLabels"), objectAt(service, "metadata", "labels")))
                     .hasSize(1);
         }
     }
@@ -299,9 +299,9 @@ class KubernetesFilesTest {
      * Asserts that startup and liveness probes check only the process, and set a short grace period. Otherwise, after a
      * failed probe, the preStop hook gets the pod's full grace period.
      */
-    private static void requireThatProbesRestartOnlyBrokenProcessesAndSoon(Manifest manifest) {
-        List<JsonObject> probes = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
-                .map(Manifest::container)
+    private static void assertProbeScopeAndGracePeriod(Manifest manifest) {
+        List<JsonObject> probes = manifest.objectsOfKind("StatefulSet", "Deployment", "DaemonSet").stream()
+                .map(Manifest::firstContainer)
                 .flatMap(container -> Stream.of("startupProbe", "livenessProbe")
                         .filter(container::has)
                         .map(container::getAsJsonObject))
@@ -311,118 +311,118 @@ class KubernetesFilesTest {
             assertThat(probe.keySet()).contains("terminationGracePeriodSeconds");
             assertThat(probe.get("terminationGracePeriodSeconds").getAsInt()).isBetween(1, 60);
             if (probe.has("httpGet")) {
-                assertThat(at(probe, "httpGet").get("path").getAsString()).endsWith("/-/healthy?scope=process");
+                assertThat(objectAt(probe, "httpGet").get("path").getAsString()).endsWith("/-/healthy?scope=process");
             }
         });
     }
 
-    private static void requireThatSelectorsFindPods(Manifest manifest) {
-        for (JsonObject object : manifest.of("Service", "PodDisruptionBudget", "NetworkPolicy")) {
+    private static void assertSelectorsMatchPods(Manifest manifest) {
+        for (JsonObject object : manifest.objectsOfKind("Service", "PodDisruptionBudget", "NetworkPolicy")) {
             JsonObject spec = object.getAsJsonObject("spec");
             JsonObject selector =
                     spec.getAsJsonObject(kind(object).equals("NetworkPolicy") ? "podSelector" : "selector");
-            JsonObject labels = (kind(object).equals("Service") ? selector : at(selector, "matchLabels")).deepCopy();
+            JsonObject labels = (kind(object).equals("Service") ? selector : objectAt(selector, "matchLabels")).deepCopy();
             JsonElement pod = labels.remove("statefulset.kubernetes.io/pod-name");
             assertThat(pod == null || pod.getAsString().equals(name(object))).isTrue();
-            List<JsonObject> chosen = manifest.of("StatefulSet", "Deployment", "DaemonSet").stream()
-                    .filter(each -> selects(labels, at(each, "spec", "template", "metadata", "labels")))
+            List<JsonObject> workloads = manifest.objectsOfKind("StatefulSet", "Deployment", "DaemonSet").stream()
+                    .filter(each -> selectorMatches(labels, objectAt(each, "spec", "template", "metadata", "labels")))
                     .toList();
 
-            assertThat(chosen).as(kind(object) + " " + name(object)).hasSize(1);
-            List<String> ports = list(container(chosen.get(0)), "ports").stream()
+            assertThat(workloads).as(kind(object) + " " + name(object)).hasSize(1);
+            List<String> ports = objectList(firstContainer(workloads.get(0)), "ports").stream()
                     .map(port -> port.get("name").getAsString())
                     .toList();
-            for (JsonObject port : list(spec, "ports")) {
+            for (JsonObject port : objectList(spec, "ports")) {
                 assertThat(ports).contains(port.get("targetPort").getAsString());
             }
-            for (JsonObject rule : list(spec, "ingress")) {
-                for (JsonObject port : list(rule, "ports")) {
+            for (JsonObject rule : objectList(spec, "ingress")) {
+                for (JsonObject port : objectList(rule, "ports")) {
                     assertThat(ports).contains(port.get("port").getAsString());
                 }
             }
         }
     }
 
-    private static void requireThatNodesFindEachOther(Manifest manifest) {
-        JsonObject set = manifest.workload("quorumgate");
-        String service = at(set, "spec").get("serviceName").getAsString();
-        int replicas = at(set, "spec").get("replicas").getAsInt();
+    private static void assertMemberAddresses(Manifest manifest) {
+        JsonObject statefulSet = manifest.workload("quorumgate");
+        String service = objectAt(statefulSet, "spec").get("serviceName").getAsString();
+        int replicas = objectAt(statefulSet, "spec").get("replicas").getAsInt();
 
-        assertThat(manifest.of("Service")).extracting(Manifest::name).contains(service);
-        String members = eachNode(replicas, "quorumgate-%1$d=quorumgate-%1$d." + service + ":9191:9192");
-        String endpoints = eachNode(replicas, "quorumgate-%d." + service + ":9192");
-        assertThat(configuration(manifest, "quorumgate"))
+        assertThat(manifest.objectsOfKind("Service")).extracting(Manifest::name).contains(service);
+        String members = formatNodeList(replicas, "quorumgate-%1$d=quorumgate-%1$d." + service + ":9191:9192");
+        String endpoints = formatNodeList(replicas, "quorumgate-%d." + service + ":9192");
+        assertThat(configMapData(manifest, "quorumgate"))
                 .containsEntry("QUORUMGATE_ENDPOINTS", endpoints)
                 .containsEntry("QUORUMGATE_CLUSTER_INITIAL_MEMBERS", members)
                 .containsEntry("QUORUMGATE_CLUSTER_AUTO_JOIN", "true");
     }
 
-    private static Map<String, String> configuration(Manifest manifest, String name) {
-        return manifest.of("ConfigMap").stream()
+    private static Map<String, String> configMapData(Manifest manifest, String name) {
+        return manifest.objectsOfKind("ConfigMap").stream()
                 .filter(each -> name(each).equals(name))
-                .flatMap(each -> at(each, "data").entrySet().stream())
+                .flatMap(each -> objectAt(each, "data").entrySet().stream())
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, each -> each.getValue().getAsString()));
     }
 
-    private static String eachNode(int count, String format) {
+    private static String formatNodeList(int count, String format) {
         return IntStream.range(0, count).mapToObj(i -> String.format(format, i)).collect(Collectors.joining(","));
     }
 
-    private static void requireThatTheBalancerFindsNodes(Manifest manifest) {
+    private static void assertBalancerBackends(Manifest manifest) {
         int replicas =
-                at(manifest.workload("quorumgate"), "spec").get("replicas").getAsInt();
+                objectAt(manifest.workload("quorumgate"), "spec").get("replicas").getAsInt();
         Map<String, String> balancer = environment(manifest.workload("quorumgate-balancer"));
 
         for (int i = 0; i < 5; i++) {
             String address = balancer.getOrDefault("QUORUMGATE_" + (i + 1), "");
             String service = "quorumgate-" + i;
             assertThat(address).isEqualTo(i < replicas ? service + ".$(NAMESPACE).svc.cluster.local:9091" : "");
-            assertThat(manifest.of("Service").stream()
+            assertThat(manifest.objectsOfKind("Service").stream()
                             .anyMatch(each -> name(each).equals(service)))
                     .isEqualTo(i < replicas);
         }
     }
 
-    private static void requireThatGrpcReachesEachNode(Manifest manifest) {
-        JsonObject set = manifest.workload("quorumgate");
-        int replicas = at(set, "spec").get("replicas").getAsInt();
-        String port = environment(set)
+    private static void assertGrpcReachesEachNode(Manifest manifest) {
+        JsonObject statefulSet = manifest.workload("quorumgate");
+        int replicas = objectAt(statefulSet, "spec").get("replicas").getAsInt();
+        String port = environment(statefulSet)
                 .getOrDefault("QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS", "")
                 .replace(":", "");
         JsonObject balancer = manifest.workload("quorumgate-balancer");
 
         assertThat(port).as("a collector in the pod may use the usual port").isNotEqualTo("4317");
-        assertThat(list(container(set), "ports")).contains(json("{name: grpc, containerPort: %s}".formatted(port)));
+        assertThat(objectList(firstContainer(statefulSet), "ports")).contains(parseJson("{name: grpc, containerPort: %s}".formatted(port)));
         for (int i = 0; i < 5; i++) {
             assertThat(environment(balancer).get("QUORUMGATE_GRPC_" + (i + 1)))
                     .isEqualTo(i < replicas ? "quorumgate-" + i + ".$(NAMESPACE).svc.cluster.local:" + port : null);
         }
-        assertThat(manifest.of("Service"))
+        assertThat(manifest.objectsOfKind("Service"))
                 .filteredOn(service -> name(service).matches("quorumgate-\\d"))
                 .hasSize(replicas)
-                .allSatisfy(service -> assertThat(list(at(service, "spec"), "ports"))
-                        .contains(json("{name: grpc, port: %s, targetPort: grpc}".formatted(port))));
-        assertThat(list(at(manifest.of("NetworkPolicy").get(0), "spec"), "ingress"))
-                .contains(json("{ports: [{port: grpc}], from: [{podSelector: %s}]}"
-                        .formatted(at(balancer, "spec", "selector"))));
+                .allSatisfy(service -> assertThat(objectList(objectAt(service, "spec"), "ports"))
+                        .contains(parseJson("{name: grpc, port: %s, targetPort: grpc}".formatted(port))));
+        assertThat(objectList(objectAt(manifest.objectsOfKind("NetworkPolicy").get(0), "spec"), "ingress"))
+                .contains(parseJson("{ports: [{port: grpc}], from: [{podSelector: %s}]}"
+                        .formatted(objectAt(balancer, "spec", "selector"))));
     }
 
-    private static JsonObject json(String text) {
+    private static JsonObject parseJson(String text) {
         return JsonParser.parseString(text).getAsJsonObject();
     }
 
-    private static void requireThatHaProxyUnderstands(Manifest manifest, Path directory) throws Exception {
-        assumeTrue(Shell.has("haproxy"), "skipped: the program 'haproxy' is missing");
+    private static void assertValidHaProxyConfig(Manifest manifest, Path directory) throws Exception {
+        assumeTrue(Shell.isOnPath("haproxy"), "skipped: the program 'haproxy' is missing");
         Path file = Files.writeString(
                 directory.resolve("haproxy.cfg"),
-                configuration(manifest, "quorumgate-balancer").getOrDefault("haproxy.cfg", ""));
+                configMapData(manifest, "quorumgate-balancer").getOrDefault("haproxy.cfg", ""));
         Map<String, String> environment = new HashMap<>(environment(manifest.workload("quorumgate-balancer")));
         // Kubernetes service names do not resolve on the test machine.
         environment.replaceAll((variable, value) -> value.replaceFirst("^quorumgate-.*:", "127.0.0.1:"));
         assertThat(environment).as("for Prometheus").containsEntry("BALANCER_METRICS", ":8405");
         if (environment.containsKey("BALANCER_CERTIFICATE")) {
-            Certificates certificates = Certificates.make(directory, "tls=quorumgate");
+            Certificates certificates = Certificates.create(directory, "tls=quorumgate");
             environment.put(
                     "BALANCER_CERTIFICATE", certificates.certificate("tls").toString());
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
-    private static final String JAVA = """
+    private static final String JAVA_STUB = """
             #!/bin/sh
             [ "$1" = -version ] && echo 'openjdk version "17.0.1"' >&2 && exit
             for each; do case $each in -XX:AOTCacheOutput=*) : >"${each#*=}" ;; esac; done
@@ -42,7 +42,7 @@ class LauncherTest {
     private Path home;
 
     @BeforeEach
-    void unpack(@TempDir Path directory) throws IOException {
+    void createFakePackage(@TempDir Path directory) throws IOException {
         parent = directory.toRealPath();
         home = Files.createDirectories(parent.resolve("quorumgate-0.1.0"));
         Files.createDirectories(home.resolve("bin"));
@@ -51,72 +51,72 @@ class LauncherTest {
         Files.createFile(home.resolve("quorumgate-node.jar"));
         Files.createDirectories(home.resolve("lib"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
-        assertThat(Files.writeString(java, JAVA).toFile().setExecutable(true)).isTrue();
+        assertThat(Files.writeString(java, JAVA_STUB).toFile().setExecutable(true)).isTrue();
     }
 
     @Test
-    void aNodeStartedInsideThePackageKeepsItsDataBesideIt() throws Exception {
-        String beside = "storage path: " + parent.resolve("quorumgate-data");
+    void nodeStartedInPackageDirectoryStoresDataInSiblingDirectory() throws Exception {
+        String expected = "storage path: " + parent.resolve("quorumgate-data");
 
-        assertThat(run(home, "serve")).contains(beside, "keeping the data in ");
-        assertThat(run(home)).contains(beside);
-        assertThat(run(home.resolve("bin"), "--log.level=debug")).contains(beside);
-        assertThat(run(home, "serve", "--check")).contains(beside);
+        assertThat(runLauncher(home, "serve")).contains(expected, "keeping the data in ");
+        assertThat(runLauncher(home)).contains(expected);
+        assertThat(runLauncher(home.resolve("bin"), "--log.level=debug")).contains(expected);
+        assertThat(runLauncher(home, "serve", "--check")).contains(expected);
     }
 
     @Test
-    void anExplicitPathWins() throws Exception {
+    void explicitStoragePathTakesPrecedence() throws Exception {
         Files.writeString(home.resolve("flags"), "--storage.path=elsewhere\n");
         Files.writeString(home.resolve("others"), "--log.level=debug\n");
 
         for (String flag : List.of("--storage.path=elsewhere", "@flags")) {
-            assertThat(run(home, "serve", flag)).isEqualTo("storage path: default\n");
+            assertThat(runLauncher(home, "serve", flag)).isEqualTo("storage path: default\n");
         }
-        assertThat(run(home, "serve", "@others")).contains("quorumgate-data");
-        assertThat(run(List.of("QUORUMGATE_STORAGE_PATH=/there"), home, "serve"))
+        assertThat(runLauncher(home, "serve", "@others")).contains("quorumgate-data");
+        assertThat(runLauncher(List.of("QUORUMGATE_STORAGE_PATH=/there"), home, "serve"))
                 .isEqualTo("storage path: /there\n");
     }
 
     @Test
-    void everythingElseStaysUnchanged() throws Exception {
-        assertThat(run(parent, "serve")).isEqualTo("storage path: default\n");
-        assertThat(run(home, "status")).isEqualTo("storage path: default\n");
-        assertThat(run(home, "serve", "--help")).isEqualTo("storage path: default\n");
+    void keepsDefaultStoragePathUnlessNewNodeStartsInPackage() throws Exception {
+        assertThat(runLauncher(parent, "serve")).isEqualTo("storage path: default\n");
+        assertThat(runLauncher(home, "status")).isEqualTo("storage path: default\n");
+        assertThat(runLauncher(home, "serve", "--help")).isEqualTo("storage path: default\n");
 
         Files.createDirectory(home.resolve("data"));
-        assertThat(run(home, "serve")).isEqualTo("storage path: default\n");
+        assertThat(runLauncher(home, "serve")).isEqualTo("storage path: default\n");
     }
 
     @Test
-    void theHeapGrowsLessOnLargeMachines() throws Exception {
-        assertThat(options(24, "max", "")).contains("-XX:GCTimeRatio=3 ");
-        assertThat(options(512, "max", "")).contains("-XX:GCTimeRatio=1 ");
-        assertThat(options(512, Long.toString(16L << 30), "")).contains("-XX:GCTimeRatio=5 ");
+    void lowersGcTimeRatioOnLargeMachines() throws Exception {
+        assertThat(captureJvmOptions(24, "max", "")).contains("-XX:GCTimeRatio=3 ");
+        assertThat(captureJvmOptions(512, "max", "")).contains("-XX:GCTimeRatio=1 ");
+        assertThat(captureJvmOptions(512, Long.toString(16L << 30), "")).contains("-XX:GCTimeRatio=5 ");
 
         assertThat(List.of(
-                        options(8, "max", ""),
-                        options(512, Long.toString(1L << 30), ""),
-                        options(24, "max", "-Xmx128m"),
-                        options(24, "max", "-XX:+UseZGC")))
+                        captureJvmOptions(8, "max", ""),
+                        captureJvmOptions(512, Long.toString(1L << 30), ""),
+                        captureJvmOptions(24, "max", "-Xmx128m"),
+                        captureJvmOptions(24, "max", "-XX:+UseZGC")))
                 .allSatisfy(options -> assertThat(options)
                         .contains("-XX:+ExitOnOutOfMemoryError")
                         .doesNotContain("GCTimeRatio"));
     }
 
     @Test
-    void theHeapFitsIntoALimitAndLeavesRoomForACommand() throws Exception {
-        assertThat(options(24, Long.toString(256L << 20), ""))
+    void derivesHeapSizeAndCollectorFromMemoryLimit() throws Exception {
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), ""))
                 .contains("-Xmx51m", "UseSerialGC", "TieredStopAtLevel=1");
-        assertThat(options(24, Long.toString(512L << 20), "")).contains("-Xmx205m", "UseG1GC");
-        assertThat(options(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
-        assertThat(options(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
-        assertThat(options(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))
+        assertThat(captureJvmOptions(24, Long.toString(512L << 20), "")).contains("-Xmx205m", "UseG1GC");
+        assertThat(captureJvmOptions(512, Long.toString(128L << 30), "")).contains("-Xmx31744m");
+        assertThat(captureJvmOptions(24, "max", "")).contains("-Xms24m").doesNotContain("-Xmx");
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "-XX:MaxRAMPercentage=20"))
                 .contains("UseSerialGC")
                 .doesNotContain("-Xmx");
-        assertThat(options(24, Long.toString(256L << 20), "-XX:+UseG1GC"))
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "-XX:+UseG1GC"))
                 .contains("-Xmx51m")
                 .doesNotContain("Serial");
-        assertThat(options(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
+        assertThat(captureJvmOptions(24, "max", "-Xms1g")).doesNotContain("-Xms24m");
     }
 
     /**
@@ -124,113 +124,113 @@ class LauncherTest {
      * heap. Java 25 does not support the option.
      */
     @Test
-    void anOlderJavaKeepsWaitingForACollection() throws Exception {
-        assertThat(options(24, "max", "")).contains("-XX:GCLockerRetryAllocationCount=1000");
+    void setsGcLockerRetryCountOnJava17ButNotJava25() throws Exception {
+        assertThat(captureJvmOptions(24, "max", "")).contains("-XX:GCLockerRetryAllocationCount=1000");
 
-        Files.writeString(parent.resolve("java/bin/java"), JAVA.replace("17.0.1", "25.0.1"));
+        Files.writeString(parent.resolve("java/bin/java"), JAVA_STUB.replace("17.0.1", "25.0.1"));
 
-        assertThat(options(24, "max", "")).contains("UseCompactObjectHeaders").doesNotContain("GCLocker");
+        assertThat(captureJvmOptions(24, "max", "")).contains("UseCompactObjectHeaders").doesNotContain("GCLocker");
     }
 
     @Test
-    void onlyLargeNodesGetTheOptimizingCompiler() throws Exception {
-        assertThat(List.of(options(24, "max", ""), options(24, Long.toString(1L << 30), "")))
+    void enablesC2OnlyForLargeHeapOrOnRequest() throws Exception {
+        assertThat(List.of(captureJvmOptions(24, "max", ""), captureJvmOptions(24, Long.toString(1L << 30), "")))
                 .allMatch(options ->
                         options.contains("TieredStopAtLevel=1") && options.contains("CompileThresholdScaling"));
         assertThat(List.of(
-                        options(24, Long.toString(6L << 30), ""),
-                        options(24, "max", "-Xmx3g"),
-                        options(24, "max", "-XX:TieredStopAtLevel=4")))
+                        captureJvmOptions(24, Long.toString(6L << 30), ""),
+                        captureJvmOptions(24, "max", "-Xmx3g"),
+                        captureJvmOptions(24, "max", "-XX:TieredStopAtLevel=4")))
                 .noneMatch(options -> options.contains("TieredStopAtLevel=1"));
     }
 
     @Test
-    void theOptionsOfTheOperatorGetFittingOnes() throws Exception {
-        assertThat(options(24, Long.toString(256L << 20), "-Xms32m")).contains("-Xmx51m");
-        assertThat(options(24, Long.toString(2L << 30), "-Xms1500m")).contains("-Xmx1500m");
-        assertThat(options(24, "max", "-XX:MaxHeapFreeRatio=30")).contains("-XX:MinHeapFreeRatio=10");
+    void adaptsDefaultHeapOptionsToUserOptions() throws Exception {
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "-Xms32m")).contains("-Xmx51m");
+        assertThat(captureJvmOptions(24, Long.toString(2L << 30), "-Xms1500m")).contains("-Xmx1500m");
+        assertThat(captureJvmOptions(24, "max", "-XX:MaxHeapFreeRatio=30")).contains("-XX:MinHeapFreeRatio=10");
     }
 
     @Test
-    void aHeapBeyondTheLimitGetsAWarning() throws Exception {
-        assertThat(options(24, Long.toString(256L << 20), "-Xmx1g"))
+    void warnsIfHeapExceedsMemoryLimit() throws Exception {
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "-Xmx1g"))
                 .contains("a heap of 1024 MiB does not fit into 256 MiB");
-        assertThat(options(24, Long.toString(2L << 30), "-Xmx1g")).doesNotContain("does not fit");
+        assertThat(captureJvmOptions(24, Long.toString(2L << 30), "-Xmx1g")).doesNotContain("does not fit");
     }
 
     @Test
-    void aCommandHasRoomForTheGroupsOfANode() throws Exception {
-        assertThat(options(24, Long.toString(1L << 30), "", "backup")).contains("-Xmx512m");
-        assertThat(options(24, Long.toString(256L << 20), "", "backup")).doesNotContain("-Xmx");
-        assertThat(options(24, Long.toString(256L << 20), "", "--check")).contains("-Xmx51m");
+    void sizesCliHeapFromMemoryLimit() throws Exception {
+        assertThat(captureJvmOptions(24, Long.toString(1L << 30), "", "backup")).contains("-Xmx512m");
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "backup")).doesNotContain("-Xmx");
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "--check")).contains("-Xmx51m");
     }
 
     @Test
-    void aNodeUsesAPreparedCacheAndTrainsNone() throws Exception {
-        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache", "preparing");
+    void nodeUsesPreparedAotCacheButCreatesNoneByDefault() throws Exception {
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache", "preparing");
 
-        optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "prepare");
+        captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=", "prepare");
 
         for (String variable : List.of("QUORUMGATE_PROFILE=", "QUORUMGATE_PROFILE=throughput")) {
-            assertThat(optionsOnJava25(variable, "serve"))
+            assertThat(captureJava25Options(variable, "serve"))
                     .contains("-XX:AOTCache=" + home + "/cache/", "-XX:-AOTAdapterCaching");
         }
         for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", "QUORUMGATE_PROFILE=small")) {
-            assertThat(optionsOnJava25(variable, "serve")).doesNotContain("AOTCache");
+            assertThat(captureJava25Options(variable, "serve")).doesNotContain("AOTCache");
         }
-        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=0", "serve")).contains("expected true or false, got '0'");
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=0", "serve")).contains("expected true or false, got '0'");
         Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
-        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
-        assertThat(optionsOnJava25("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
     }
 
     @Test
-    void aVariableChoosesTheProfileIfTheMemoryAllowsIt() throws Exception {
+    void honorsProfileVariableIfMemorySuffices() throws Exception {
         List<String> throughput = List.of("PRINT_OPTIONS=yes", "QUORUMGATE_PROFILE=throughput");
 
-        assertThat(optionsWith(throughput, 24, "max", "serve"))
+        assertThat(captureJvmOptionsWithEnv(throughput, 24, "max", "serve"))
                 .contains("-Dquorumgate.profile=throughput")
                 .doesNotContain("TieredStopAtLevel");
-        assertThat(optionsWith(throughput, 24, Long.toString(256L << 20), "serve"))
+        assertThat(captureJvmOptionsWithEnv(throughput, 24, Long.toString(256L << 20), "serve"))
                 .contains("the profile throughput needs 500 MiB", "-Dquorumgate.profile=small", "UseSerialGC");
-        assertThatThrownBy(() -> run(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve"))
+        assertThatThrownBy(() -> runLauncher(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve"))
                 .hasMessageContaining("expected burst, throughput or small, got 'fast'");
-        assertThatThrownBy(() -> run(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve", "--check=config"))
+        assertThatThrownBy(() -> runLauncher(List.of("QUORUMGATE_PROFILE=fast"), parent, "serve", "--check=config"))
                 .hasMessageContaining("got 'fast'");
     }
 
     @Test
-    void onlyItsOwnVariableReplacesTheJavaOfAPackage() throws Exception {
-        Path own = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
-        Files.writeString(own, JAVA.replace("storage path", "own Java"));
-        assertThat(own.toFile().setExecutable(true)).isTrue();
+    void onlyQuorumgateJavaHomeOverridesBundledJre() throws Exception {
+        Path bundledJava = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
+        Files.writeString(bundledJava, JAVA_STUB.replace("storage path", "own Java"));
+        assertThat(bundledJava.toFile().setExecutable(true)).isTrue();
 
-        assertThat(run(parent, "status")).startsWith("own Java");
-        assertThat(run(List.of("JAVA_HOME=/nowhere"), parent, "status")).startsWith("own Java");
-        assertThat(run(List.of("QUORUMGATE_JAVA_HOME=" + parent.resolve("java")), parent, "status"))
+        assertThat(runLauncher(parent, "status")).startsWith("own Java");
+        assertThat(runLauncher(List.of("JAVA_HOME=/nowhere"), parent, "status")).startsWith("own Java");
+        assertThat(runLauncher(List.of("QUORUMGATE_JAVA_HOME=" + parent.resolve("java")), parent, "status"))
                 .startsWith("storage path");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"bin/launcher.d", "quorumgate-node.jar", "lib"})
-    void aMissingPartIsReportedInOneLine(String part) throws Exception {
-        Files.delete(home.resolve(part));
+    void reportsMissingPackageFileInOneLine(String file) throws Exception {
+        Files.delete(home.resolve(file));
 
-        assertThat(failure()).startsWith("quorumgate: cannot read " + home.resolve(part));
+        assertThat(runExpectingFailure()).startsWith("quorumgate: cannot read " + home.resolve(file));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"#!/missing/loader\n", "\177ELF\0\0", "#!/bin/sh\necho dl failure; echo old glibc; exit 6\n"})
-    void aBrokenJreIsReportedInOneLine(String program) throws Exception {
+    void reportsBrokenJreInOneLine(String program) throws Exception {
         Path java = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
         assertThat(Files.writeString(java, program).toFile().setExecutable(true))
                 .isTrue();
 
-        assertThat(failure()).contains("cannot run the bundled JRE", "QUORUMGATE_JAVA_HOME");
+        assertThat(runExpectingFailure()).contains("cannot run the bundled JRE", "QUORUMGATE_JAVA_HOME");
     }
 
-    private String failure() throws Exception {
+    private String runExpectingFailure() throws Exception {
         Shell.Result result = Shell.run(
                 List.of("env", "JAVA_HOME=" + parent.resolve("java"), "bash", home + "/bin/quorumgate", "status"));
         assertThat(result.exitCode()).isOne();
@@ -239,27 +239,27 @@ class LauncherTest {
     }
 
     @Test
-    void aWorkingLocaleIsKeptButDoesNotSortTheClassPath() throws Exception {
+    void keepsUtf8LocaleWithoutChangingClassPathOrder() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/en_US")), "skipped: the package 'locales' is missing");
-        Shell.require(List.of("localedef", "-i", "en_US", "-f", "UTF-8", parent + "/en_US.UTF-8"));
+        Shell.runChecked(List.of("localedef", "-i", "en_US", "-f", "UTF-8", parent + "/en_US.UTF-8"));
         Path lib = home.resolve("lib");
         String sorted = Files.createFile(lib.resolve("B.jar")) + ":" + Files.createFile(lib.resolve("a.jar"));
 
-        assertThat(run(List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))
+        assertThat(runLauncher(List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))
                 .contains(sorted, "LC_ALL=en_US.UTF-8\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LANG=C", "LC_ALL=C", "LANG=xx_XX.UTF-8", "LC_PAPER=xx_XX.UTF-8"})
-    void anAsciiOrMissingLocaleIsReplaced(String variable) throws Exception {
-        assertThat(run(List.of("PRINT_PROCESS=yes", "LC_ALL=", "LC_CTYPE=", "LANG=C.UTF-8", variable), parent, "serve"))
+    void replacesAsciiOrMissingLocaleWithUtf8(String variable) throws Exception {
+        assertThat(runLauncher(List.of("PRINT_PROCESS=yes", "LC_ALL=", "LC_CTYPE=", "LANG=C.UTF-8", variable), parent, "serve"))
                 .contains("LC_ALL=C.UTF-8\n");
     }
 
     @Test
-    void optionsBeforeACommandStartNoNode() throws Exception {
-        assertThat(run(home, "--endpoints", "a.example:9192", "status")).isEqualTo("storage path: default\n");
-        assertThat(run(home, "--endpoints=a.example:9192", "status")).isEqualTo("storage path: default\n");
+    void optionsBeforeCliCommandDoNotStartNode() throws Exception {
+        assertThat(runLauncher(home, "--endpoints", "a.example:9192", "status")).isEqualTo("storage path: default\n");
+        assertThat(runLauncher(home, "--endpoints=a.example:9192", "status")).isEqualTo("storage path: default\n");
     }
 
     @ParameterizedTest
@@ -270,30 +270,30 @@ class LauncherTest {
                 "JDK_JAVA_OPTIONS=-Xshare:auto",
                 "_JAVA_OPTIONS=-XX:SharedArchiveFile=own.jsa"
             })
-    void java25GetsNoArchiveIfTheUserHasDecidedOnArchives(String variable) throws Exception {
-        assertThat(optionsOnJava25(variable))
+    void skipsAotCacheIfUserSetsClassDataSharingOptions(String variable) throws Exception {
+        assertThat(captureJava25Options(variable))
                 .contains("dev.quorumgate.app.Main")
                 .doesNotContain("AOTCache");
     }
 
     @Test
-    void eachLayoutOfObjectsHasItsOwnArchive() throws Exception {
-        assertThat(archive("-Xmx31g")).isEqualTo(archive("")).isEqualTo(archive("-Xmx64g -Xmx512m"));
-        assertThat(List.of(archive(""), archive("-Xmx32768M"), archive("-XX:+UseZGC")))
+    void usesSeparateAotCachePerObjectLayout() throws Exception {
+        assertThat(findAotCacheOption("-Xmx31g")).isEqualTo(findAotCacheOption("")).isEqualTo(findAotCacheOption("-Xmx64g -Xmx512m"));
+        assertThat(List.of(findAotCacheOption(""), findAotCacheOption("-Xmx32768M"), findAotCacheOption("-XX:+UseZGC")))
                 .doesNotHaveDuplicates();
-        assertThat(optionsOnJava25("QUORUMGATE_JAVA_OPTS=")).contains("aot*=off");
+        assertThat(captureJava25Options("QUORUMGATE_JAVA_OPTS=")).contains("aot*=off");
     }
 
     @Test
-    void theKernelKillsACommandBeforeANode() throws Exception {
-        assertThat(run(List.of("PRINT_PROCESS=yes"), parent, "status")).contains("score=1000");
-        assertThat(run(List.of("PRINT_PROCESS=yes"), parent, "serve")).doesNotContain("score=1000");
+    void raisesOomScoreForCliCommandsButNotNodes() throws Exception {
+        assertThat(runLauncher(List.of("PRINT_PROCESS=yes"), parent, "status")).contains("score=1000");
+        assertThat(runLauncher(List.of("PRINT_PROCESS=yes"), parent, "serve")).doesNotContain("score=1000");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n"})
-    void aCheckWithoutSettingsReadsThoseOfTheService(String lineEnd) throws Exception {
-        List<String> service = service("""
+    void configCheckWithoutFlagsReadsServiceSettings(String lineEnd) throws Exception {
+        List<String> serviceEnv = writeServiceSettings("""
                 # QUORUMGATE_LOG_LEVEL=debug
                 export QUORUMGATE_PROFILE=small
                 QUORUMGATE_JAVA_OPTS=-Xss2m -javaagent:jmx.jar=9100 \\
@@ -303,7 +303,7 @@ class LauncherTest {
                 -Dc"
                 QUORUMGATE_WEB_ROUTE_PREFIX="$(touch ran)\"""".replace("\n", lineEnd));
 
-        assertThat(run(service, parent, "serve", "--check=config"))
+        assertThat(runLauncher(serviceEnv, parent, "serve", "--check=config"))
                 .contains(
                         "--check=config @" + parent + "/etc/quorumgate/flags",
                         "-Xss2m -Xmx1g",
@@ -317,32 +317,32 @@ class LauncherTest {
     }
 
     @Test
-    void aCheckReadsAContinuedLastLineWithoutANewline() throws Exception {
-        assertThat(run(service("ARGS=\"-a \\\n-b\""), parent, "--check")).contains("ARGS=-a -b\n");
+    void configCheckReadsContinuedLastLineWithoutNewline() throws Exception {
+        assertThat(runLauncher(writeServiceSettings("ARGS=\"-a \\\n-b\""), parent, "--check")).contains("ARGS=-a -b\n");
     }
 
     @Test
-    void aCheckSeesArgsUnlessTheUnitUsesThem() throws Exception {
-        List<String> service = new ArrayList<>(service("ARGS=\"--web.config.file=web.yml\"\n"));
-        assertThat(run(service, parent, "--check=config")).contains("ARGS=--web.config.file=web.yml\n");
+    void configCheckGetsArgsVariableUnlessSystemdUnitUsesArgs() throws Exception {
+        List<String> serviceEnv = new ArrayList<>(writeServiceSettings("ARGS=\"--web.config.file=web.yml\"\n"));
+        assertThat(runLauncher(serviceEnv, parent, "--check=config")).contains("ARGS=--web.config.file=web.yml\n");
 
         Path systemctl = Files.writeString(parent.resolve("systemctl"), "#!/bin/sh\necho 'ExecStart=serve $ARGS'\n");
         assertThat(systemctl.toFile().setExecutable(true)).isTrue();
-        service.add("PATH=" + parent + ":/usr/bin:/bin");
-        assertThat(run(service, parent, "--check=config")).doesNotContain("ARGS=");
+        serviceEnv.add("PATH=" + parent + ":/usr/bin:/bin");
+        assertThat(runLauncher(serviceEnv, parent, "--check=config")).doesNotContain("ARGS=");
     }
 
     @Test
-    void aCheckAsksForTheFileOfFlagsOnlyIfTheServiceNeedsIt() throws Exception {
-        List<String> service = service("");
+    void configCheckRequiresFlagsFileOnlyIfSystemdUnitDoes() throws Exception {
+        List<String> serviceEnv = writeServiceSettings("");
         Files.delete(parent.resolve("etc/quorumgate/flags"));
-        assertThat(run(service, parent, "--check")).as("without a unit").doesNotContain("/flags");
+        assertThat(runLauncher(serviceEnv, parent, "--check")).as("without a unit").doesNotContain("/flags");
 
         installUnit("usr/lib", "serve @/etc/quorumgate/flags");
-        assertThat(run(service, parent, "--check")).contains("/flags");
+        assertThat(runLauncher(serviceEnv, parent, "--check")).contains("/flags");
 
         installUnit("etc", "serve");
-        assertThat(run(service, parent, "--check")).as("with an earlier unit").doesNotContain("/flags");
+        assertThat(runLauncher(serviceEnv, parent, "--check")).as("with an earlier unit").doesNotContain("/flags");
     }
 
     private void installUnit(String prefix, String arguments) throws IOException {
@@ -351,29 +351,29 @@ class LauncherTest {
     }
 
     @Test
-    void aCommandGetsOnlyTheAddressesOfTheServiceAndAnotherNodeGetsNothing() throws Exception {
-        List<String> service = service("QUORUMGATE_JAVA_OPTS=-Xmx9g\nQUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
+    void serviceConnectionSettingsApplyToCliButNotOtherNodes() throws Exception {
+        List<String> serviceEnv = writeServiceSettings("QUORUMGATE_JAVA_OPTS=-Xmx9g\nQUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
 
-        assertThat(run(service, parent, "status"))
+        assertThat(runLauncher(serviceEnv, parent, "status"))
                 .contains("QUORUMGATE_CLUSTER_TLS_DIR=/tls", "QUORUMGATE_SERVICE_FLAGS=")
                 .doesNotContain("-Xmx9g");
-        for (String own : List.of(
-                run(service, parent, "serve"),
-                run(service, parent, "serve", "--check", "--log.level=debug"),
-                run(
-                        Stream.concat(service.stream(), Stream.of("QUORUMGATE_LOG_LEVEL=debug"))
+        for (String output : List.of(
+                runLauncher(serviceEnv, parent, "serve"),
+                runLauncher(serviceEnv, parent, "serve", "--check", "--log.level=debug"),
+                runLauncher(
+                        Stream.concat(serviceEnv.stream(), Stream.of("QUORUMGATE_LOG_LEVEL=debug"))
                                 .toList(),
                         parent,
                         "--check"))) {
-            assertThat(own).doesNotContain("/tls", "/etc/quorumgate/flags");
+            assertThat(output).doesNotContain("/tls", "/etc/quorumgate/flags");
         }
     }
 
     @Test
-    void anOptionOfAnotherCommandIsNoCheckOfTheSettings() throws Exception {
-        List<String> service = service("QUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
+    void checkOptionOfJobRetireDoesNotTriggerConfigCheck() throws Exception {
+        List<String> serviceEnv = writeServiceSettings("QUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
 
-        assertThat(run(service, home, "job", "retire", "backup", "--check", "{job=\"backup\"}"))
+        assertThat(runLauncher(serviceEnv, home, "job", "retire", "backup", "--check", "{job=\"backup\"}"))
                 .contains("QUORUMGATE_CLUSTER_TLS_DIR=/tls", "QUORUMGATE_SERVICE_FLAGS=")
                 .doesNotContain("checking", "keeping the data");
     }
@@ -382,7 +382,7 @@ class LauncherTest {
      * Writes the systemd service's settings files, and returns the {@code env} arguments with which the launcher finds
      * them.
      */
-    private List<String> service(String variables) throws IOException {
+    private List<String> writeServiceSettings(String variables) throws IOException {
         Files.createFile(
                 Files.createDirectories(parent.resolve("etc/quorumgate")).resolve("flags"));
         Files.writeString(Files.createDirectories(parent.resolve("etc/default")).resolve("quorumgate"), variables);
@@ -395,49 +395,49 @@ class LauncherTest {
                 "DPKG_ROOT=" + parent);
     }
 
-    private String archive(String given) throws Exception {
-        return Stream.of(optionsOnJava25("QUORUMGATE_JAVA_OPTS=" + given).split("\\s"))
+    private String findAotCacheOption(String userOptions) throws Exception {
+        return Stream.of(captureJava25Options("QUORUMGATE_JAVA_OPTS=" + userOptions).split("\\s"))
                 .filter(option -> option.startsWith("-XX:AOTCache="))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private String optionsOnJava25(String variable) throws Exception {
-        return optionsOnJava25(variable, "status");
+    private String captureJava25Options(String variable) throws Exception {
+        return captureJava25Options(variable, "status");
     }
 
-    private String optionsOnJava25(String variable, String command) throws Exception {
+    private String captureJava25Options(String variable, String command) throws Exception {
         Files.writeString(parent.resolve("java/release"), "JAVA_VERSION=\"25\"\n");
-        return run(List.of("PRINT_OPTIONS=yes", variable), parent, command);
+        return runLauncher(List.of("PRINT_OPTIONS=yes", variable), parent, command);
     }
 
     /**
      * Returns the JVM options that the launcher chooses for a node, in a namespace with the given physical memory and
      * cgroup memory limit.
      */
-    private String options(long gibibytes, String limit, String given) throws Exception {
-        return options(gibibytes, limit, given, "serve");
+    private String captureJvmOptions(long gibibytes, String limit, String userOptions) throws Exception {
+        return captureJvmOptions(gibibytes, limit, userOptions, "serve");
     }
 
-    private String options(long gibibytes, String limit, String given, String argument) throws Exception {
-        return optionsWith(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=" + given), gibibytes, limit, argument);
+    private String captureJvmOptions(long gibibytes, String limit, String userOptions, String argument) throws Exception {
+        return captureJvmOptionsWithEnv(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=" + userOptions), gibibytes, limit, argument);
     }
 
-    private String optionsWith(List<String> variables, long gibibytes, String limit, String argument) throws Exception {
+    private String captureJvmOptionsWithEnv(List<String> variables, long gibibytes, String limit, String argument) throws Exception {
         assumeTrue(Shell.run(List.of("unshare", "-rm", "true")).succeeded(), "skipped: there are no user namespaces");
         Files.writeString(parent.resolve("meminfo"), "MemTotal: " + (gibibytes << 20) + " kB\n");
         Files.writeString(Files.createDirectories(parent.resolve("cgroup")).resolve("memory.max"), limit + "\n");
-        String mounted = "mount --bind meminfo /proc/meminfo && mount --bind cgroup /sys/fs/cgroup && exec \"$@\"";
-        List<String> forEnv = new ArrayList<>(variables);
-        forEnv.addAll(List.of("unshare", "-rm", "sh", "-c", mounted, "sh"));
-        return run(forEnv, parent, argument);
+        String mountScript = "mount --bind meminfo /proc/meminfo && mount --bind cgroup /sys/fs/cgroup && exec \"$@\"";
+        List<String> envArguments = new ArrayList<>(variables);
+        envArguments.addAll(List.of("unshare", "-rm", "sh", "-c", mountScript, "sh"));
+        return runLauncher(envArguments, parent, argument);
     }
 
-    private String run(Path directory, String... arguments) throws Exception {
-        return run(List.of(), directory, arguments);
+    private String runLauncher(Path directory, String... arguments) throws Exception {
+        return runLauncher(List.of(), directory, arguments);
     }
 
-    private String run(List<String> forEnv, Path directory, String... arguments) throws Exception {
+    private String runLauncher(List<String> envArguments, Path directory, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "-u",
@@ -445,9 +445,9 @@ class LauncherTest {
                 "-C",
                 directory.toString(),
                 "JAVA_HOME=" + parent.resolve("java")));
-        command.addAll(forEnv);
+        command.addAll(envArguments);
         command.addAll(List.of("bash", home.resolve("bin/quorumgate").toString()));
         command.addAll(List.of(arguments));
-        return Shell.require(command);
+        return Shell.runChecked(command);
     }
 }

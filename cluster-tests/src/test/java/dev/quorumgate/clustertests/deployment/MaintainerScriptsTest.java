@@ -33,55 +33,55 @@ class MaintainerScriptsTest {
     private Path calls;
 
     @BeforeEach
-    void pretend(@TempDir Path directory) throws IOException {
+    void createFakeSystem(@TempDir Path directory) throws IOException {
         root = Files.createDirectory(directory.resolve("root"));
         programs = Files.createDirectory(directory.resolve("programs"));
         calls = directory.resolve("calls");
         for (String program : PROGRAMS) {
-            program(program, "");
+            writeStub(program, "");
         }
         Files.createDirectories(root.resolve("run/systemd/system"));
-        file("usr/share/quorumgate/etc/quorumgate/flags");
-        file("usr/share/quorumgate/etc/default/quorumgate");
+        createEmptyFile("usr/share/quorumgate/etc/quorumgate/flags");
+        createEmptyFile("usr/share/quorumgate/etc/default/quorumgate");
     }
 
     @Test
-    void installsWithoutANodeOnRequest() throws Exception {
+    void installDoesNotStartServiceIfStartVariableIsNo() throws Exception {
         variables.add("QUORUMGATE_START=no");
-        assertThat(call("postinst", "configure", "0.2.0"))
+        assertThat(runAndCaptureCalls("postinst", "configure", "0.2.0"))
                 .as("a running node")
                 .contains("deb-systemd-invoke restart quorumgate.service");
-        program("systemctl", "exit 3");
+        writeStub("systemctl", "exit 3");
 
-        assertThat(call("postinst", "configure", ""))
+        assertThat(runAndCaptureCalls("postinst", "configure", ""))
                 .contains("deb-systemd-helper update-state quorumgate.service")
                 .noneMatch(line -> line.startsWith("deb-systemd-invoke") || line.contains(" enable "));
     }
 
     @Test
-    void warnsIfAnEarlierInstallationHasEnabledTheService() throws Exception {
+    void warnsIfEarlierInstallationEnabledService() throws Exception {
         variables.add("QUORUMGATE_START=no");
-        program("systemctl", "exit 3");
+        writeStub("systemctl", "exit 3");
 
-        assertThat(run("postinst", "configure", "0.2.0").output()).contains("systemctl disable quorumgate");
+        assertThat(runScript("postinst", "configure", "0.2.0").output()).contains("systemctl disable quorumgate");
 
-        program("deb-systemd-helper", "[ \"$2\" != is-enabled ]");
+        writeStub("deb-systemd-helper", "[ \"$2\" != is-enabled ]");
 
-        assertThat(run("postinst", "configure", "0.2.0").output()).doesNotContain("disable");
+        assertThat(runScript("postinst", "configure", "0.2.0").output()).doesNotContain("disable");
     }
 
     @Test
-    void createsOnlyMissingSettingsAndPurgesThem() throws Exception {
-        Path flags = Files.writeString(file("etc/quorumgate/flags"), "--log.level=debug");
-        Path key = file("etc/quorumgate/tls/tls.key");
+    void createsOnlyMissingConfigFilesAndDeletesThemOnPurge() throws Exception {
+        Path flags = Files.writeString(createEmptyFile("etc/quorumgate/flags"), "--log.level=debug");
+        Path key = createEmptyFile("etc/quorumgate/tls/tls.key");
 
-        call("postinst", "configure", "");
-        call("postrm", "remove");
+        runAndCaptureCalls("postinst", "configure", "");
+        runAndCaptureCalls("postrm", "remove");
 
         assertThat(flags).hasContent("--log.level=debug");
         assertThat(root.resolve("etc/default/quorumgate")).exists();
 
-        call("postrm", "purge");
+        runAndCaptureCalls("postrm", "purge");
 
         assertThat(List.of(flags, root.resolve("etc/default/quorumgate"))).noneMatch(Files::exists);
         assertThat(key).exists();
@@ -89,89 +89,89 @@ class MaintainerScriptsTest {
 
     @Test
     void startsOnInstallAndRestartsOnceOnUpgrade() throws Exception {
-        assertThat(call("postinst", "configure", "")).contains("deb-systemd-invoke start quorumgate.service");
-        assertThat(call("prerm", "upgrade", "0.2.0")).isEmpty();
-        assertThat(call("postrm", "upgrade", "0.2.0")).isEmpty();
+        assertThat(runAndCaptureCalls("postinst", "configure", "")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(runAndCaptureCalls("prerm", "upgrade", "0.2.0")).isEmpty();
+        assertThat(runAndCaptureCalls("postrm", "upgrade", "0.2.0")).isEmpty();
 
-        List<String> upgraded = call("postinst", "configure", "0.1.0");
+        List<String> upgraded = runAndCaptureCalls("postinst", "configure", "0.1.0");
 
         assertThat(upgraded)
                 .containsSubsequence("quorumgate --version", "deb-systemd-invoke restart quorumgate.service")
                 .filteredOn(line -> line.startsWith("deb-systemd-invoke"))
                 .hasSize(1);
-        assertThat(call("postinst", "abort-upgrade", "0.2.0")).contains("deb-systemd-invoke start quorumgate.service");
-        assertThat(call("postinst", "triggered", "x")).isEmpty();
+        assertThat(runAndCaptureCalls("postinst", "abort-upgrade", "0.2.0")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(runAndCaptureCalls("postinst", "triggered", "x")).isEmpty();
     }
 
     @Test
-    void installsEvenIfTheNodeCannotStart() throws Exception {
-        program("deb-systemd-invoke", "exit 1");
-        program("quorumgate", "exit 1");
-        program("systemctl", "[ \"$1\" != is-active ] || { echo activating; exit 3; }");
+    void installsEvenIfNodeCannotStart() throws Exception {
+        writeStub("deb-systemd-invoke", "exit 1");
+        writeStub("quorumgate", "exit 1");
+        writeStub("systemctl", "[ \"$1\" != is-active ] || { echo activating; exit 3; }");
 
-        Shell.Result installed = run("postinst", "configure", "");
+        Shell.Result installed = runScript("postinst", "configure", "");
 
         assertThat(installed.exitCode()).as(installed.output()).isZero();
         assertThat(installed.output()).contains("not ready yet; 'journalctl -u quorumgate' says why");
     }
 
     @Test
-    void installsWithoutARunningSystemd() throws Exception {
+    void installsWithoutRunningSystemd() throws Exception {
         Files.delete(root.resolve("run/systemd/system"));
 
-        List<String> all = new ArrayList<>(call("postinst", "configure", ""));
-        all.addAll(call("prerm", "remove"));
-        all.addAll(call("postrm", "remove"));
+        List<String> invocations = new ArrayList<>(runAndCaptureCalls("postinst", "configure", ""));
+        invocations.addAll(runAndCaptureCalls("prerm", "remove"));
+        invocations.addAll(runAndCaptureCalls("postrm", "remove"));
 
-        assertThat(all).isNotEmpty().noneMatch(line -> line.matches("(systemctl|deb-systemd-invoke) .*"));
+        assertThat(invocations).isNotEmpty().noneMatch(line -> line.matches("(systemctl|deb-systemd-invoke) .*"));
     }
 
     @Test
-    void removalStopsTheNodeFirstAndKeepsTheData() throws Exception {
-        Path archive = file("usr/lib/quorumgate/cache/classes-1-2-3");
-        Path shipped = file("usr/lib/quorumgate/cache/classes-4-5-6");
+    void packageRemovalStopsNodeAndKeepsData() throws Exception {
+        Path archive = createEmptyFile("usr/lib/quorumgate/cache/classes-1-2-3");
+        Path shipped = createEmptyFile("usr/lib/quorumgate/cache/classes-4-5-6");
         Files.writeString(
                 programs.resolve("dpkg-query"), "#!/bin/sh\n[ \"$2\" = /usr/lib/quorumgate/cache/classes-4-5-6 ]\n");
         assertThat(programs.resolve("dpkg-query").toFile().setExecutable(true)).isTrue();
-        Path cache = file("var/cache/quorumgate/classes-1-2-3");
-        Path data = file("var/lib/quorumgate/identity");
+        Path cache = createEmptyFile("var/cache/quorumgate/classes-1-2-3");
+        Path data = createEmptyFile("var/lib/quorumgate/identity");
 
-        assertThat(call("prerm", "remove")).containsExactly("deb-systemd-invoke stop quorumgate.service");
-        call("postrm", "remove");
+        assertThat(runAndCaptureCalls("prerm", "remove")).containsExactly("deb-systemd-invoke stop quorumgate.service");
+        runAndCaptureCalls("postrm", "remove");
         assertThat(archive).doesNotExist();
         assertThat(shipped).exists();
-        Shell.Result purged = run("postrm", "purge");
+        Shell.Result purged = runScript("postrm", "purge");
 
         assertThat(purged.exitCode()).isZero();
         assertThat(purged.output()).contains("to delete it: rm -r /var/lib/quorumgate");
         assertThat(cache.getParent()).doesNotExist();
         assertThat(data).exists();
         Files.delete(data);
-        assertThat(run("postrm", "purge").output()).isEmpty();
+        assertThat(runScript("postrm", "purge").output()).isEmpty();
         assertThat(data.getParent()).doesNotExist();
     }
 
-    private Path file(String path) throws IOException {
+    private Path createEmptyFile(String path) throws IOException {
         Path file = root.resolve(path);
         Files.createDirectories(file.getParent());
         return Files.writeString(file, "");
     }
 
-    private void program(String name, String does) throws IOException {
+    private void writeStub(String name, String commands) throws IOException {
         Path program = programs.resolve(name);
-        Files.writeString(program, "#!/bin/sh\necho \"" + name + " $*\" >>\"$CALLS\"\n" + does + "\n");
+        Files.writeString(program, "#!/bin/sh\necho \"" + name + " $*\" >>\"$CALLS\"\n" + commands + "\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
     }
 
     /** Runs a maintainer script, asserts that it succeeds, and returns its invocations of the stub programs. */
-    private List<String> call(String script, String... arguments) throws Exception {
+    private List<String> runAndCaptureCalls(String script, String... arguments) throws Exception {
         Files.deleteIfExists(calls);
-        Shell.Result result = run(script, arguments);
+        Shell.Result result = runScript(script, arguments);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return Files.exists(calls) ? Files.readAllLines(calls) : List.of();
     }
 
-    private Shell.Result run(String script, String... arguments) throws Exception {
+    private Shell.Result runScript(String script, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "PATH=" + programs + ":/usr/bin:/bin",

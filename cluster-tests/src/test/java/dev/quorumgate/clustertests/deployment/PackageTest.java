@@ -29,13 +29,13 @@ import org.junit.jupiter.api.condition.OS;
 @ClusterTest
 @EnabledOnOs(OS.LINUX)
 class PackageTest {
-    private static final String NATIVES_OF_OTHERS =
+    private static final String FOREIGN_NATIVE_LIBRARY =
             ".*(aarch64|aarch_64|musl|win|osx|darwin|\\.dll|\\.dylib|\\.jnilib).*";
 
     /** Replaces the build script with a stub that only reports that it was called. */
     @Test
-    void beginsWithABuildInAFreshClone(TestRun run) throws Exception {
-        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+    void packageScriptBuildsFirstInFreshClone(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("unzip"), "skipped: the program 'unzip' is missing");
         Path scripts = Files.createDirectories(run.directory("clone").resolve("scripts"));
         Files.copy(Build.root().resolve("scripts/package"), scripts.resolve("package"));
         Path build = Files.writeString(scripts.resolve("quorumgate"), "#!/bin/sh\necho \"asked to $1\"; exit 1\n");
@@ -48,8 +48,8 @@ class PackageTest {
     }
 
     @Test
-    void eachLibraryNeedsALicenseText(TestRun run) throws Exception {
-        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
+    void requiresLicenseTextForEveryLibrary(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("unzip"), "skipped: the program 'unzip' is missing");
         String collect = Build.root().resolve("docker/package/collect-licences").toString();
         Path texts = run.directory("texts");
         Path unknown = run.directory("unknown");
@@ -57,10 +57,10 @@ class PackageTest {
             jar.putNextEntry(new ZipEntry("org/example/License.class"));
         }
 
-        Shell.require(List.of(collect, Build.root() + "/node/target/lib", texts.toString()));
+        Shell.runChecked(List.of(collect, Build.root() + "/node/target/lib", texts.toString()));
         Shell.Result rejected = Shell.run(List.of(collect, unknown.toString(), texts.toString()));
 
-        assertThat(Directories.filesBelow(texts))
+        assertThat(Directories.listRecursively(texts))
                 .map(file -> file.getFileName().toString())
                 .contains("logback.txt", "EPL-2.0.txt", "re2j.txt", "zstd.txt", "leveldb.txt", "LICENSE.boringssl.txt");
         assertThat(rejected.exitCode()).isOne();
@@ -69,12 +69,12 @@ class PackageTest {
 
     @Tag("long")
     @Test
-    void linksInDocumentsWorkAndDebianFindsItsFiles(TestRun run) throws Exception {
-        assumeTrue(Shell.has("unzip"), "skipped: the program 'unzip' is missing");
-        assumeTrue(Shell.has("dpkg-deb"), "skipped: the program 'dpkg-deb' is missing");
+    void packagesHaveWorkingDocLinksAndExpectedDebianLayout(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("unzip"), "skipped: the program 'unzip' is missing");
+        assumeTrue(Shell.isOnPath("dpkg-deb"), "skipped: the program 'dpkg-deb' is missing");
         Build.publishNodeJar();
         Path directory = run.directory("package");
-        String packages = Shell.require(List.of(
+        String packages = Shell.runChecked(List.of(
                 Build.root().resolve("scripts/package").toString(),
                 "--deb",
                 "--unchecked",
@@ -87,7 +87,7 @@ class PackageTest {
                 .toString();
         Path unpacked = run.directory("unpacked");
         Path installed = run.directory("installed");
-        Shell.require(List.of(
+        Shell.runChecked(List.of(
                 "tar",
                 "-xzf",
                 directory
@@ -95,20 +95,20 @@ class PackageTest {
                         .toString(),
                 "-C",
                 unpacked.toString()));
-        Shell.require(List.of("dpkg-deb", "-x", debian, installed.toString()));
+        Shell.runChecked(List.of("dpkg-deb", "-x", debian, installed.toString()));
 
         assertThat(packages).contains(debian);
-        for (Path each : List.of(unpacked, installed)) {
-            List<Path> documents = Directories.filesBelow(each).stream()
+        for (Path packageRoot : List.of(unpacked, installed)) {
+            List<Path> documents = Directories.listRecursively(packageRoot).stream()
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
             assertThat(documents).hasSizeGreaterThan(10);
-            assertThat(DocumentsTest.brokenLinks(documents)).isEmpty();
+            assertThat(DocumentsTest.findBrokenLinks(documents)).isEmpty();
         }
-        assertThat(Shell.require(List.of("dpkg-deb", "-f", debian, "Architecture", "Version", "Depends")))
+        assertThat(Shell.runChecked(List.of("dpkg-deb", "-f", debian, "Architecture", "Version", "Depends")))
                 .contains("Architecture: arm64", "Version: " + Build.version(), "java17-runtime-headless");
 
-        assertThat(Shell.require(List.of("dpkg-deb", "-c", debian)).lines())
+        assertThat(Shell.runChecked(List.of("dpkg-deb", "-c", debian)).lines())
                 .allMatch(line -> line.contains(" root/root "))
                 .noneMatch(line -> line.contains("./var/") || line.contains(" ./etc/"));
         assertThat(installed.resolve("usr/bin/quorumgate")).isExecutable();
@@ -130,7 +130,7 @@ class PackageTest {
                 "doc/quorumgate/licences/THIRD-PARTY.txt")) {
             assertThat(installed.resolve("usr/share").resolve(file)).isNotEmptyFile();
         }
-        assertThat(Shell.require(List.of(
+        assertThat(Shell.runChecked(List.of(
                         "gzip",
                         "-dc",
                         installed.resolve("usr/share/man/man1/quorumgate.1.gz").toString())))
@@ -140,17 +140,17 @@ class PackageTest {
 
     @Test
     @Tag("long")
-    void isRelocatableAndReproducible(TestRun run) throws Exception {
+    void packageIsRelocatableAndReproducible(TestRun run) throws Exception {
         for (String program : List.of("unzip", "curl", "tar")) {
-            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+            assumeTrue(Shell.isOnPath(program), "skipped: the program '" + program + "' is missing");
         }
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "skipped: not on x86-64");
         Build.publishNodeJar();
         String script = Build.root().resolve("scripts/package").toString();
         Path directory = run.directory("package");
 
-        Shell.Result tried = Shell.run(List.of(script, "--deb", "--without-java", "--output", directory.toString()));
-        Shell.Result again = Shell.run(List.of(
+        Shell.Result firstBuild = Shell.run(List.of(script, "--deb", "--without-java", "--output", directory.toString()));
+        Shell.Result secondBuild = Shell.run(List.of(
                 script,
                 "--deb",
                 "--without-java",
@@ -158,16 +158,16 @@ class PackageTest {
                 "--output",
                 run.directory("again").toString()));
 
-        assertThat(tried.exitCode()).as(tried.output()).isZero();
-        assertThat(tried.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");
-        assertThat(again.exitCode()).as(again.output()).isZero();
+        assertThat(firstBuild.exitCode()).as(firstBuild.output()).isZero();
+        assertThat(firstBuild.output()).contains("unpacked elsewhere, pushed to, scraped and stopped");
+        assertThat(secondBuild.exitCode()).as(secondBuild.output()).isZero();
         String name = "quorumgate-" + Build.version() + "-linux-x86_64";
         Path archive = directory.resolve(name + ".tar.gz");
         assertThat(archive).hasSameBinaryContentAs(run.directory("again").resolve(name + ".tar.gz"));
         String debian = "quorumgate_" + Build.version() + "_amd64.deb";
         assertThat(directory.resolve(debian))
                 .hasSameBinaryContentAs(run.directory("again").resolve(debian));
-        Shell.require(List.of("tar", "-xzf", archive.toString(), "-C", directory.toString()));
+        Shell.runChecked(List.of("tar", "-xzf", archive.toString(), "-C", directory.toString()));
         assertThat(directory.resolve(name).resolve("licences/THIRD-PARTY.txt"))
                 .content()
                 .contains("ratis-server", "rocksdbjni");
@@ -175,21 +175,21 @@ class PackageTest {
             assertThat(directory.resolve(name).resolve(file)).isNotEmptyFile();
         }
         // The files that the packaged Prometheus configuration refers to must be packaged too.
-        Shell.require(List.of(
-                ClientTools.peer("promtool").toString(),
+        Shell.runChecked(List.of(
+                ClientTools.fetchProgram("promtool").toString(),
                 "check",
                 "config",
                 directory.resolve(name).resolve("docker/prometheus.yml").toString()));
-        String rocksdb = Shell.require(List.of(
+        String rocksdb = Shell.runChecked(List.of(
                 "bash", "-c", "unzip -Z1 " + directory.resolve(name) + "/lib/rocksdbjni-*.jar | grep librocksdbjni"));
         assertThat(rocksdb.lines()).containsExactly("librocksdbjni-linux64.so");
-        assertThat(Shell.require(List.of(
+        assertThat(Shell.runChecked(List.of(
                                 "bash",
                                 "-c",
                                 "for jar in " + directory.resolve(name)
                                         + "/lib/*.jar; do unzip -Z1 $jar; done | grep -iE '"
                                         + "\\.(so|dll|dylib|jnilib)$'"))
                         .lines())
-                .noneMatch(each -> each.matches(NATIVES_OF_OTHERS));
+                .noneMatch(each -> each.matches(FOREIGN_NATIVE_LIBRARY));
     }
 }

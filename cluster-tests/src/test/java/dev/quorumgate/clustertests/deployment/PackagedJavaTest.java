@@ -51,7 +51,7 @@ class PackagedJavaTest {
      */
     @BeforeAll
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    static void unpack(@TempDir Path directory) throws Exception {
+    static void buildAndUnpackPackage(@TempDir Path directory) throws Exception {
         Build.publishNodeJar();
         String script = """
                 unset JAVA_HOME; cd "$1"; real=$(printf 'another caf\\303\\251')
@@ -68,23 +68,23 @@ class PackagedJavaTest {
     }
 
     @Test
-    void namesTheVendorAndSourceOfItsJre() {
+    void licenseFileNamesJreVendorAndSource() {
         assertThat(home.resolve("licences/JRE.txt"))
                 .content()
                 .contains("IMPLEMENTOR=", "JAVA_RUNTIME_VERSION=", "source");
     }
 
     @Test
-    void theCachesWorkOnAnOlderProcessor(TestRun run) throws Exception {
-        assumeTrue(Shell.has("qemu-x86_64"), "skipped: the program 'qemu-x86_64' is missing");
+    void aotCachesWorkOnOlderCpu(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("qemu-x86_64"), "skipped: the program 'qemu-x86_64' is missing");
         Path emulated = run.directory("emulated");
         Files.copy(home.resolve("jre/release"), emulated.resolve("release"));
-        ImitatedMac.program(
+        FakeMacOs.writeScript(
                 emulated.resolve("bin/java"),
                 "exec qemu-x86_64 -cpu Nehalem '" + home.resolve("jre/bin/java") + "' \"$@\"");
         for (String profile : List.of("burst", "throughput")) {
             // "recover" runs with the same JVM options as a node.
-            assertThat(Shell.require(List.of(
+            assertThat(Shell.runChecked(List.of(
                             "env",
                             "QUORUMGATE_JAVA_HOME=" + emulated,
                             "QUORUMGATE_PROFILE=" + profile,
@@ -94,7 +94,7 @@ class PackagedJavaTest {
                             "--help")))
                     .contains("dev.quorumgate.app.Main source: shared objects file", "Usage");
         }
-        assertThat(Shell.require(List.of(
+        assertThat(Shell.runChecked(List.of(
                         "env",
                         "QUORUMGATE_JAVA_HOME=" + emulated,
                         "QUORUMGATE_JAVA_OPTS=-Xlog:class+load:stdout",
@@ -105,24 +105,24 @@ class PackagedJavaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8"})
-    void aNodeUsesItsCacheWithoutAUsableLocale(String locale, TestRun run) throws Exception {
-        assertThat(start(run, locale).cli().run("doctor", "--all").out()).contains("profile burst, with its AOT cache");
+    void nodeUsesAotCacheWithoutUsableLocale(String locale, TestRun run) throws Exception {
+        assertThat(startNode(run, locale).cli().run("doctor", "--all").out()).contains("profile burst, with its AOT cache");
     }
 
     @Test
-    void aNodeRunsWithARejectedCache(TestRun run) throws Exception {
-        run.atEnd(() -> Shell.require(List.of("bash", "-c", "mv \"$0\"/intact \"$0\"/classes-*", home + "/cache")));
-        Shell.require(
+    void nodeRunsWhenJvmRejectsAotCache(TestRun run) throws Exception {
+        run.addCleanup(() -> Shell.runChecked(List.of("bash", "-c", "mv \"$0\"/intact \"$0\"/classes-*", home + "/cache")));
+        Shell.runChecked(
                 List.of("bash", "-ec", "cd \"$0\"; cp classes-* intact; truncate -s 1M classes-*", home + "/cache"));
 
-        assertThat(start(run).cli().run("doctor").out()).contains("has rejected its AOT cache");
+        assertThat(startNode(run).cli().run("doctor").out()).contains("has rejected its AOT cache");
     }
 
     @Test
     void doctorWarnsOfStaleTimeZoneData(TestRun run) throws Exception {
         Path zones = run.directory("zoneinfo");
         Files.writeString(zones.resolve("tzdata.zi"), "# version 2999a\n");
-        TestCluster cluster = start(run, "TZDIR=" + zones);
+        TestCluster cluster = startNode(run, "TZDIR=" + zones);
 
         cluster.node("n1").gateway().get("/ping/job/backup?schedule=@daily&timezone=America/Vancouver");
 
@@ -131,11 +131,11 @@ class PackagedJavaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
-    void runsTheJmxExporter(String cache, TestRun run) throws Exception {
-        String address = "127.0.0.1:" + FreePorts.take();
+    void bundledJreRunsJmxExporter(String cache, TestRun run) throws Exception {
+        String address = "127.0.0.1:" + FreePorts.allocate();
         Path config = Files.writeString(run.directory("jmx").resolve("config.yaml"), "rules: [{pattern: '.*'}]\n");
 
-        start(run, cache, OPTIONS + "-javaagent:" + Build.target() + "/jmx-exporter.jar=" + address + ":" + config);
+        startNode(run, cache, OPTIONS + "-javaagent:" + Build.target() + "/jmx-exporter.jar=" + address + ":" + config);
 
         assertThat(new Gateway(URI.create("http://" + address)).scrape().text())
                 .contains("jmx_scrape_error 0", "java_lang_Memory");
@@ -143,36 +143,36 @@ class PackagedJavaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
-    void writesAFlightRecordingAtItsStop(String cache, TestRun run) throws Exception {
+    void writesFlightRecordingOnShutdown(String cache, TestRun run) throws Exception {
         Path recording = run.directory("jfr").resolve("node.jfr");
-        ClusterNode node = start(run, cache, OPTIONS + "-XX:StartFlightRecording=filename=" + recording)
+        ClusterNode node = startNode(run, cache, OPTIONS + "-XX:StartFlightRecording=filename=" + recording)
                 .node("n1");
 
         assertThat(node.process().stop()).isZero();
 
-        assertThat(Shell.require(
+        assertThat(Shell.runChecked(
                         List.of("env", "LC_ALL=C.UTF-8", home + "/jre/bin/jfr", "summary", recording.toString())))
                 .containsPattern("jdk.ExecutionSample +[1-9]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {WITH_CACHE, WITHOUT_CACHE})
-    void runsTheDebugAgent(String cache, TestRun run) throws Exception {
-        TestCluster cluster = start(
+    void bundledJreRunsDebugAgent(String cache, TestRun run) throws Exception {
+        TestCluster cluster = startNode(
                 run, cache, OPTIONS + "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0");
 
-        cluster.node("n1").log().awaitSaying("Listening for transport dt_socket");
+        cluster.node("n1").log().awaitMessage("Listening for transport dt_socket");
     }
 
     /** Starts a node in a clean environment with the given variables, and asserts that it accepts a push. */
-    private static TestCluster start(TestRun run, String... variables) throws Exception {
+    private static TestCluster startNode(TestRun run, String... variables) throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=/usr/bin:/bin", "JAVA_HOME=/nowhere"));
         command.addAll(List.of(variables));
         command.addAll(List.of(launcher, "serve"));
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .program(temporary -> command)
-                .flagsOfTheProduct()
+                .useProductionDefaults()
                 .start();
         assertThat(cluster.node("n1").gateway().push("/job/any", "m 1\n").status())
                 .isEqualTo(200);

@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.machine.LonelyHost;
+import dev.quorumgate.clustertests.harness.machine.IsolatedHost;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import org.xerial.snappy.SnappyFramedOutputStream;
  * Goal: Quorumgate starts on macOS, from a clone made on Windows, and with directories that are mounted noexec. If it
  * cannot start, it reports the cause.
  *
- * <p>Method: the mounts and Git are real. {@link ImitatedMac} stands in for macOS, and an environment variable makes
+ * <p>Method: the mounts and Git are real. {@link FakeMacOs} stands in for macOS, and an environment variable makes
  * RocksDB assume musl.
  */
 @ClusterTest
@@ -49,7 +49,7 @@ class PlatformsTest {
                 "launcher.d/profile.sh",
                 "launcher.d/archive.sh"
             })
-    void usesNoSyntaxThatMacOsLacks(String script) {
+    void scriptsAvoidSyntaxMissingFromMacOsBash(String script) {
         assertThat(Build.root().resolve("scripts").resolve(script))
                 .content()
                 .contains(script.endsWith(".sh") ? "shell=bash" : "((BASH_VERSINFO[0] >= 5)) || set +u")
@@ -60,25 +60,25 @@ class PlatformsTest {
 
     /** Runs the real scripts with stubs in place of Maven and Java. */
     @Test
-    void twoCommandsOnMacOsBuildOnceAndFindJava(TestRun run) throws Exception {
-        assumeTrue(Shell.has("perl"), "skipped: the program 'perl' is missing");
+    void concurrentCommandsOnMacOsBuildOnceAndFindJava(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("perl"), "skipped: the program 'perl' is missing");
         Path home = run.directory("a home");
         Path bin = run.directory("bin");
         Path jdk = home.resolve("Library/Java/JavaVirtualMachines/a.jdk/Contents/Home");
-        ImitatedMac.program(
+        FakeMacOs.writeScript(
                 jdk.resolve("bin/java"),
                 "for each; do case $each in -XX:AOTCacheOutput=*) : >\"${each#*=}\" ;; esac; done; echo \"java $*\"");
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99\"\n");
-        ImitatedMac.program(
+        FakeMacOs.writeScript(
                 bin.resolve("mvn"),
                 "[ \"$2\" != --version ] || exit 0; echo >>builds; sleep 1; mkdir node/target/lib; : >node/target/quorumgate-node-1.jar; echo BUILD SUCCESS");
-        shell(
+        runShell(
                 home,
                 Map.of(),
                 "mkdir -p {node,proto}/src; touch {.,node,proto}/pom.xml; cp -R \"$ROOT/scripts\" .; ln -s scripts/quorumgate q");
 
-        String output = shell(
-                home, ImitatedMac.environment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");
+        String output = runShell(
+                home, FakeMacOs.createEnvironment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");
 
         assertThat(output)
                 .containsPattern("java -XX:AOTCache=.*/cli-classes-\\d+-\\d+-0-\\d+ .*Main status")
@@ -88,9 +88,9 @@ class PlatformsTest {
 
     @Tag("long")
     @Test
-    void aClusterRunsOnMacOs(TestRun run) throws Exception {
-        LonelyHost host = host(run);
-        Map<String, String> environment = new HashMap<>(ImitatedMac.environment(run.directory("bin")));
+    void clusterScriptWorksOnMacOs(TestRun run) throws Exception {
+        IsolatedHost host = createIsolatedHost(run);
+        Map<String, String> environment = new HashMap<>(FakeMacOs.createEnvironment(run.directory("bin")));
         environment.putAll(Map.of(
                 "ROOT",
                 ROOT,
@@ -99,7 +99,7 @@ class PlatformsTest {
                 "QUORUMGATE_CLUSTER",
                 run.directory("a trial") + "/new/cluster"));
 
-        Shell.Result result = host.shell("""
+        Shell.Result result = host.runShell("""
                 set -e; cd "$ROOT"
                 scripts/cluster up --nodes 1
                 echo 'm 1' | curl -sSf --data-binary @- http://localhost:9091/metrics/job/on_a_mac
@@ -116,10 +116,10 @@ class PlatformsTest {
     }
 
     @Test
-    void aCloneWithAutocrlfHasTheSameBytes(TestRun run) throws Exception {
-        assumeTrue(Shell.has("git"), "skipped: the program 'git' is missing");
+    void cloneWithAutocrlfIsByteIdentical(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("git"), "skipped: the program 'git' is missing");
 
-        assertThat(shell(run.directory("git"), Map.of(), """
+        assertThat(runShell(run.directory("git"), Map.of(), """
                 mkdir -p origin/node/src/test/resources
                 cp -R "$ROOT"/{.gitattributes,scripts,docs/images} origin
                 printf 'a\\r\\nb\\n' >origin/node/src/test/resources/fixture
@@ -132,40 +132,40 @@ class PlatformsTest {
 
     @Tag("long")
     @Test
-    void aCheckoutServesWithNoexecDirectories(TestRun run) throws Exception {
-        assertServesWithNoexecDirectories(run, host(run), ROOT + "/scripts/quorumgate");
+    void nodeFromCheckoutRunsWithNoexecMounts(TestRun run) throws Exception {
+        assertServesWithNoexecDirectories(run, createIsolatedHost(run), ROOT + "/scripts/quorumgate");
     }
 
     @Tag("long")
     @Test
-    void aPackageServesWithNoexecDirectoriesAndNamesTheCauseIfItCannotStart(TestRun run) throws Exception {
-        LonelyHost host = host(run);
+    void packageRunsWithNoexecMountsAndExplainsNativeLibraryErrors(TestRun run) throws Exception {
+        IsolatedHost host = createIsolatedHost(run);
         Path home = run.directory("a package");
-        shell(home, Map.of(), "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
+        runShell(home, Map.of(), "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
         String program = home + "/bin/quorumgate";
 
         assertServesWithNoexecDirectories(run, host, program);
-        Shell.Result musl = Shell.run(withNoexec(run, host, program), Map.of("ROCKSDB_MUSL_LIBC", "true"), "");
+        Shell.Result musl = Shell.run(buildNoexecCommand(run, host, program), Map.of("ROCKSDB_MUSL_LIBC", "true"), "");
         Files.move(home.resolve("native"), home.resolve("elsewhere"));
-        Shell.Result withoutLibraries = Shell.run(withNoexec(run, host, program));
+        Shell.Result withoutLibraries = Shell.run(buildNoexecCommand(run, host, program));
 
         assertThat(musl.output()).containsPattern("quorumgate serve: .*needs glibc, but this system has musl");
         assertThat(withoutLibraries.output()).containsPattern("quorumgate serve: .*mounted without noexec");
         assertThat(List.of(musl.exitCode(), withoutLibraries.exitCode())).containsOnly(1);
     }
 
-    private static void assertServesWithNoexecDirectories(TestRun run, LonelyHost host, String program)
+    private static void assertServesWithNoexecDirectories(TestRun run, IsolatedHost host, String program)
             throws Exception {
         Path body = run.directory("push").resolve("body");
         try (OutputStream out = new SnappyFramedOutputStream(Files.newOutputStream(body))) {
             // Snappy would leave a short body uncompressed.
             out.write(("# a comment\n".repeat(100) + "m 1\n").getBytes(StandardCharsets.UTF_8));
         }
-        NodeProcess node = run.process("node", withNoexec(run, host, program));
+        NodeProcess node = run.newProcess("node", buildNoexecCommand(run, host, program));
         node.start();
-        node.log().awaitSaying("is ready");
+        node.log().awaitMessage("is ready");
 
-        Shell.Result result = host.shell("""
+        Shell.Result result = host.runShell("""
                 curl -sSf -H 'Content-Encoding: snappy' --data-binary "@$BODY" http://localhost:9091/metrics/job/a &&
                   curl -sSf -H 'Accept-Encoding: zstd' -D - -o /dev/null http://localhost:9091/metrics
                 """, Map.of("BODY", body.toString()));
@@ -175,7 +175,7 @@ class PlatformsTest {
         assertThat(node.stop()).isZero();
     }
 
-    private static List<String> withNoexec(TestRun run, LonelyHost host, String program) {
+    private static List<String> buildNoexecCommand(TestRun run, IsolatedHost host, String program) {
         List<String> command = new ArrayList<>(host.commandPrefix());
         command.addAll(List.of(
                 "unshare",
@@ -192,14 +192,14 @@ class PlatformsTest {
         return command;
     }
 
-    private static LonelyHost host(TestRun run) throws Exception {
-        LonelyHost host = LonelyHost.create(run);
-        run.atEnd(host::killAll);
+    private static IsolatedHost createIsolatedHost(TestRun run) throws Exception {
+        IsolatedHost host = IsolatedHost.create(run);
+        run.addCleanup(host::killAll);
         Build.publishNodeJar();
         return host;
     }
 
-    private static String shell(Path directory, Map<String, String> environment, String commands) throws Exception {
+    private static String runShell(Path directory, Map<String, String> environment, String commands) throws Exception {
         Shell.Result result = Shell.run(
                 List.of("bash", "-c", "set -e; cd \"$0\"; ROOT=$1\n" + commands, directory.toString(), ROOT),
                 environment,

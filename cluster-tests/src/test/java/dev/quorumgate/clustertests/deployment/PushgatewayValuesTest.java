@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.deployment;
 
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.container;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
@@ -29,13 +29,13 @@ import org.yaml.snakeyaml.Yaml;
 class PushgatewayValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"64Mi", "0.125Gi", "200M", "2e8", "134217728", "512m"})
-    void refusesAMemoryLimitThatIsTooLow(String limit) throws Exception {
-        assertThat(refusal("resources: {limits: {memory: " + limit + "}}"))
+    void rejectsTooLowMemoryLimit(String limit) throws Exception {
+        assertThat(renderExpectingError("resources: {limits: {memory: " + limit + "}}"))
                 .containsPattern("resources.limits.memory is .*, but Quorumgate needs at least \\d+Mi; raise it");
     }
 
     @Test
-    void readsEveryNotationOfAQuantity() throws Exception {
+    void parsesAllKubernetesQuantityNotations() throws Exception {
         Manifest manifest = render("""
                 extraManifests:
                   - |
@@ -48,18 +48,18 @@ class PushgatewayValuesTest {
                         {{ include "quorumgate.number" (list "x" .) | float64 | printf "%.4g " }}{{ end }}
                 """);
 
-        assertThat(at(named(manifest, "ConfigMap", "numbers"), "data")
+        assertThat(objectAt(findObject(manifest, "ConfigMap", "numbers"), "data")
                         .get("all")
                         .getAsString())
                 .isEqualToIgnoringWhitespace(
                         "1024 1.573e+06 5.369e+08 1.1e+12 1.126e+15 1.153e+18 2000 2e+06 2e+09 2e+12 2e+15 2e+18"
                                 + " 2000 0.002 0.25 5e-06 5e-09 7");
-        assertThat(refusal("resources: {limits: {memory: 512MB}}"))
+        assertThat(renderExpectingError("resources: {limits: {memory: 512MB}}"))
                 .contains("resources.limits.memory: '512MB' is not a quantity");
     }
 
     @Test
-    void fitsTheDefaultResourcesToTheGivenOnes() throws Exception {
+    void adjustsDefaultResourcesToCustomRequestsAndLimits() throws Exception {
         Manifest limits = render("""
                 resources: {limits: {cpu: 0.2, memory: 0.25Gi}}
                 balancer: {resources: {limits: {cpu: 20m, memory: 60M}}}
@@ -69,12 +69,12 @@ class PushgatewayValuesTest {
                 balancer: {resources: {requests: {memory: 1Gi}}}
                 """);
 
-        assertIs(at(node(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.25Gi}");
-        assertIs(at(balancer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
-        assertIs(
-                at(node(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
-        assertIs(at(balancer(requests), "resources", "limits"), "{memory: 1Gi}");
-        assertThat(refusal("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
+        assertEqualsYaml(objectAt(nodeContainer(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.25Gi}");
+        assertEqualsYaml(objectAt(balancerContainer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
+        assertEqualsYaml(
+                objectAt(nodeContainer(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
+        assertEqualsYaml(objectAt(balancerContainer(requests), "resources", "limits"), "{memory: 1Gi}");
+        assertThat(renderExpectingError("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
                 .contains("resources.requests.cpu (2) exceeds resources.limits.cpu (500m)");
     }
 
@@ -88,39 +88,39 @@ class PushgatewayValuesTest {
                 "{limits: {memory: 2Gi}} | 512Mi",
                 "{requests: {memory: 256Mi}} | 256Mi",
             })
-    void theMemoryRequestCoversANodeButNeverExceedsTheLimit(String resources, String request) throws Exception {
-        assertIs(
-                at(node(render("resources: " + resources)), "resources", "requests")
+    void defaultMemoryRequestIsCappedByLimit(String resources, String request) throws Exception {
+        assertEqualsYaml(
+                objectAt(nodeContainer(render("resources: " + resources)), "resources", "requests")
                         .get("memory"),
                 request);
     }
 
     @Test
-    void warnsOfAShortenedServiceName() throws Exception {
+    void warnsIfServiceNameIsTruncated() throws Exception {
         String longest = "a".repeat(50);
         String tooLong = "fullnameOverride: " + longest + "b";
 
-        assertThat(render(tooLong).of("Service")).extracting(Manifest::name).contains(longest);
-        assertThat(Chart.notes(tooLong)).contains("WARNING: fullnameOverride", "The Service is named " + longest + ".");
-        assertThat(Chart.notes("fullnameOverride: " + longest))
+        assertThat(render(tooLong).objectsOfKind("Service")).extracting(Manifest::name).contains(longest);
+        assertThat(Chart.renderNotes(tooLong)).contains("WARNING: fullnameOverride", "The Service is named " + longest + ".");
+        assertThat(Chart.renderNotes("fullnameOverride: " + longest))
                 .contains("http://" + longest)
                 .doesNotContain("fullnameOverride");
     }
 
     @Test
-    void aChosenHeapGetsALargerDefaultLimit() throws Exception {
+    void customHeapSizeRaisesDefaultMemoryLimit() throws Exception {
         String heap = "extraVars: [{name: QUORUMGATE_JAVA_OPTS, value: -Xmx1g}]\n";
-        String unknown =
+        String fromConfigMap =
                 "extraVars: [{name: QUORUMGATE_JAVA_OPTS, valueFrom: {configMapKeyRef: {name: jvm, key: options}}}]";
 
-        assertIs(at(node(render(heap)), "resources", "limits"), "{memory: 2Gi}");
-        assertIs(at(node(render(unknown)), "resources", "limits"), "{memory: 2Gi}");
-        assertIs(at(node(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"), "{memory: 1Gi}");
+        assertEqualsYaml(objectAt(nodeContainer(render(heap)), "resources", "limits"), "{memory: 2Gi}");
+        assertEqualsYaml(objectAt(nodeContainer(render(fromConfigMap)), "resources", "limits"), "{memory: 2Gi}");
+        assertEqualsYaml(objectAt(nodeContainer(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"), "{memory: 1Gi}");
     }
 
     @Test
-    void namesAllProblemsAtOnceWithTheirRemedies() throws Exception {
-        String message = refusal("""
+    void reportsAllInvalidValuesAtOnceWithFixes() throws Exception {
+        String message = renderExpectingError("""
                 image: {repository: example/prom-pushgateway-ttl}
                 extraArgs: [--metric.timetolive, 120s, --web.listen-address=:8080, --log.level debug]
                 persistentVolume: {enabled: false, existingClaim: old}
@@ -166,7 +166,7 @@ class PushgatewayValuesTest {
     }
 
     @Test
-    void acceptsEmptyValuesAndTheWaysAroundItsChecks() throws Exception {
+    void acceptsEmptyValuesAndValidationOptOuts() throws Exception {
         Manifest manifest = render("""
                 enabled: true
                 extraArgs:
@@ -186,15 +186,15 @@ class PushgatewayValuesTest {
                 serviceMonitor: {enabled: true, namespace: null}
                 """);
 
-        assertIs(node(manifest).get("args"), "[serve]");
-        assertIs(
-                at(named(manifest, "Service", "quorumgate"), "spec").get("ports"),
+        assertEqualsYaml(nodeContainer(manifest).get("args"), "[serve]");
+        assertEqualsYaml(
+                objectAt(findObject(manifest, "Service", "quorumgate"), "spec").get("ports"),
                 "[{name: http, port: 80, targetPort: http}]");
-        assertThat(endpoints(manifest)).hasSize(2).noneMatch(endpoint -> endpoint.has("basicAuth"));
+        assertThat(serviceMonitorEndpoints(manifest)).hasSize(2).noneMatch(endpoint -> endpoint.has("basicAuth"));
     }
 
     @Test
-    void translatesThePodOfThePushgateway() throws Exception {
+    void translatesPushgatewayPodSettings() throws Exception {
         Manifest manifest = render("""
                 liveness: {probe: {httpGet: {path: /-/healthy, port: metrics}}}
                 readiness: {probe: {tcpSocket: {port: metrics}}}
@@ -207,37 +207,37 @@ class PushgatewayValuesTest {
                 extraVolumeMounts: [{name: tmp, mountPath: /tmp}]
                 """);
 
-        JsonObject set = at(manifest.workload("quorumgate"), "spec");
-        JsonObject pod = at(set, "template", "spec");
-        assertIs(at(node(manifest), "livenessProbe", "httpGet"), "{path: '/-/healthy?scope=process', port: http}");
-        assertIs(at(node(manifest), "readinessProbe", "tcpSocket"), "{port: http}");
-        assertThat(at(node(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
-        assertIs(set.get("updateStrategy"), "{type: RollingUpdate, rollingUpdate: {partition: 0}}");
-        assertThat(at(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
-        assertThat(at(pod, "affinity").toString()).doesNotContain("required");
-        assertIs(
-                at(set, "template", "metadata", "annotations"), "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
-        assertThat(at(node(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
-        assertIs(list(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
-        assertIs(node(manifest).get("volumeMounts"), "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
-        assertThat(list(pod, "volumes"))
+        JsonObject statefulSetSpec = objectAt(manifest.workload("quorumgate"), "spec");
+        JsonObject pod = objectAt(statefulSetSpec, "template", "spec");
+        assertEqualsYaml(objectAt(nodeContainer(manifest), "livenessProbe", "httpGet"), "{path: '/-/healthy?scope=process', port: http}");
+        assertEqualsYaml(objectAt(nodeContainer(manifest), "readinessProbe", "tcpSocket"), "{port: http}");
+        assertThat(objectAt(nodeContainer(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
+        assertEqualsYaml(statefulSetSpec.get("updateStrategy"), "{type: RollingUpdate, rollingUpdate: {partition: 0}}");
+        assertThat(objectAt(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
+        assertThat(objectAt(pod, "affinity").toString()).doesNotContain("required");
+        assertEqualsYaml(
+                objectAt(statefulSetSpec, "template", "metadata", "annotations"), "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
+        assertThat(objectAt(nodeContainer(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
+        assertEqualsYaml(objectList(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
+        assertEqualsYaml(nodeContainer(manifest).get("volumeMounts"), "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
+        assertThat(objectList(pod, "volumes"))
                 .extracting(volume -> volume.get("name"))
                 .doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
     @CsvSource({"/pg, m, /pg/m", "http://my_gateway/pg?a=/b, /m, /pg/m", "http:/pg, /m, /pg/m", "host:9091/pg, /m, /m"})
-    void derivesTheScrapePathAsTheNodeDoes(String url, String telemetryPath, String expected) throws Exception {
+    void derivesScrapePathFromExternalUrlAndTelemetryPath(String url, String telemetryPath, String expected) throws Exception {
         Manifest manifest = render("""
                 extraArgs: ["--web.external-url=%s", "--web.telemetry-path=%s"]
                 serviceMonitor: {enabled: true}
                 """.formatted(url, telemetryPath));
 
-        assertThat(endpoints(manifest)).hasSize(2).allSatisfy(endpoint -> assertIs(endpoint.get("path"), expected));
+        assertThat(serviceMonitorEndpoints(manifest)).hasSize(2).allSatisfy(endpoint -> assertEqualsYaml(endpoint.get("path"), expected));
     }
 
     @Test
-    void checksAndScrapesBelowTheRoutePrefixWithAPassword() throws Exception {
+    void probesAndScrapesUseRoutePrefixAndScrapesUseBasicAuth() throws Exception {
         Manifest manifest = render("""
                 extraArgs: [--web.external-url=https://example.org/gateway/, --web.listen-address=:9091]
                 webConfiguration: {basicAuthUsers: {batch: one, prometheus: two}}
@@ -248,16 +248,16 @@ class PushgatewayValuesTest {
         assertThat(environment(manifest.workload("quorumgate-balancer"))).containsEntry("ROUTE_PREFIX", "/gateway");
         assertThat(List.of("startupProbe", "livenessProbe", "readinessProbe"))
                 .extracting(probe ->
-                        at(node(manifest), probe, "httpGet").get("path").getAsString())
+                        objectAt(nodeContainer(manifest), probe, "httpGet").get("path").getAsString())
                 .allMatch(path -> path.startsWith("/gateway/-/"));
-        JsonObject secret = named(manifest, "Secret", "quorumgate-scrape");
-        assertIs(secret.get("stringData"), "{user: prometheus, password: two}");
-        assertIs(at(secret, "metadata").get("namespace"), "monitoring");
-        assertThat(manifest.of("ServiceMonitor"))
-                .allMatch(monitor -> at(monitor, "metadata", "labels").has("release"));
-        assertThat(endpoints(manifest)).hasSize(2).allSatisfy(endpoint -> {
-            assertIs(endpoint.get("path"), "/gateway/metrics");
-            assertIs(
+        JsonObject secret = findObject(manifest, "Secret", "quorumgate-scrape");
+        assertEqualsYaml(secret.get("stringData"), "{user: prometheus, password: two}");
+        assertEqualsYaml(objectAt(secret, "metadata").get("namespace"), "monitoring");
+        assertThat(manifest.objectsOfKind("ServiceMonitor"))
+                .allMatch(monitor -> objectAt(monitor, "metadata", "labels").has("release"));
+        assertThat(serviceMonitorEndpoints(manifest)).hasSize(2).allSatisfy(endpoint -> {
+            assertEqualsYaml(endpoint.get("path"), "/gateway/metrics");
+            assertEqualsYaml(
                     endpoint.get("basicAuth"),
                     "{username: {name: quorumgate-scrape, key: user}, password: {name: quorumgate-scrape, key: password}}");
             assertThat(endpoint.keySet()).doesNotContain("bearerTokenFile");
@@ -289,23 +289,23 @@ class PushgatewayValuesTest {
                       ports: [{port: 9091}]
                 """);
 
-        assertIs(named(manifest, "ConfigMap", "quorumgate-address").get("data"), "{host: quorumgate.batch}");
-        assertIs(
-                at(named(manifest, "Service", "second"), "spec", "selector"),
+        assertEqualsYaml(findObject(manifest, "ConfigMap", "quorumgate-address").get("data"), "{host: quorumgate.batch}");
+        assertEqualsYaml(
+                objectAt(findObject(manifest, "Service", "second"), "spec", "selector"),
                 "{app.kubernetes.io/name: quorumgate-balancer}");
-        assertIs(
-                endpoints(manifest).get(0).get("metricRelabelings"),
+        assertEqualsYaml(
+                serviceMonitorEndpoints(manifest).get(0).get("metricRelabelings"),
                 "[{targetLabel: release, replacement: quorumgate}]");
-        assertThat(manifest.of("Ingress").toString()).contains("quorumgate.example.org", "ImplementationSpecific");
-        assertIs(
-                named(manifest, "HTTPRoute", "quorumgate").get("spec"),
+        assertThat(manifest.objectsOfKind("Ingress").toString()).contains("quorumgate.example.org", "ImplementationSpecific");
+        assertEqualsYaml(
+                findObject(manifest, "HTTPRoute", "quorumgate").get("spec"),
                 "{parentRefs: [{name: edge}], hostnames: [quorumgate.example.org], rules: [{backendRefs: [{name: quorumgate, port: 9091}]}]}");
-        assertThat(refusal("extraManifests: ['{{ include \"prometheus-pushgateway.podSpec\" . }}']"))
+        assertThat(renderExpectingError("extraManifests: ['{{ include \"prometheus-pushgateway.podSpec\" . }}']"))
                 .contains("prometheus-pushgateway.podSpec; write its text instead");
     }
 
     @Test
-    void mountsTheOldClaimReadOnlyBesideTheNodesOwnVolume() throws Exception {
+    void mountsExistingPushgatewayPvcReadOnly() throws Exception {
         String values = """
                 extraArgs: [--persistence.file, /store/old/metrics.data]
                 persistentVolume: {existingClaim: old, mountPath: /store/, subPath: gateway, accessModes: [%s]}
@@ -314,35 +314,35 @@ class PushgatewayValuesTest {
 
         for (Manifest manifest :
                 List.of(render(values.formatted("ReadWriteOnce", 1)), render(values.formatted("ReadWriteMany", 3)))) {
-            assertIs(
-                    node(manifest).get("args"),
+            assertEqualsYaml(
+                    nodeContainer(manifest).get("args"),
                     "[serve, --persistence.file, /var/lib/pushgateway-claim/old/metrics.data]");
-            assertIs(
-                    list(node(manifest), "volumeMounts").get(1),
+            assertEqualsYaml(
+                    objectList(nodeContainer(manifest), "volumeMounts").get(1),
                     "{name: pushgateway-claim, mountPath: /var/lib/pushgateway-claim, readOnly: true, subPath: gateway}");
-            assertIs(
-                    list(at(manifest.workload("quorumgate"), "spec", "template", "spec"), "volumes")
+            assertEqualsYaml(
+                    objectList(objectAt(manifest.workload("quorumgate"), "spec", "template", "spec"), "volumes")
                             .get(1),
                     "{name: pushgateway-claim, persistentVolumeClaim: {claimName: old, readOnly: true}}");
         }
-        assertThat(refusal(values.formatted("ReadWriteOnce", 3)))
+        assertThat(renderExpectingError(values.formatted("ReadWriteOnce", 3)))
                 .contains(
                         "only one Kubernetes node can mount the PVC old", "Set replicaCount to 1", "quorumgate import");
     }
 
     @Test
-    void reusesTheClaimsOfAStatefulSet() throws Exception {
+    void reusesPvcsOfPushgatewayStatefulSet() throws Exception {
         Manifest manifest = render("""
                 runAsStatefulSet: true
                 extraArgs: [--persistence.file=metrics.data]
                 persistentVolume: {claimTemplateName: storage-volume, mountPath: /pushgateway}
                 """);
 
-        assertThat(list(at(manifest.workload("quorumgate"), "spec"), "volumeClaimTemplates"))
+        assertThat(objectList(objectAt(manifest.workload("quorumgate"), "spec"), "volumeClaimTemplates"))
                 .extracting(Manifest::name)
                 .containsExactly("storage-volume");
-        assertIs(list(node(manifest), "volumeMounts").get(0), "{name: storage-volume, mountPath: /pushgateway}");
-        assertIs(node(manifest).get("args"), "[serve, --persistence.file=/pushgateway/metrics.data]");
+        assertEqualsYaml(objectList(nodeContainer(manifest), "volumeMounts").get(0), "{name: storage-volume, mountPath: /pushgateway}");
+        assertEqualsYaml(nodeContainer(manifest).get("args"), "[serve, --persistence.file=/pushgateway/metrics.data]");
     }
 
     private static Manifest render(String values) throws Exception {
@@ -353,34 +353,34 @@ class PushgatewayValuesTest {
         return manifest;
     }
 
-    private static String refusal(String values) throws Exception {
+    private static String renderExpectingError(String values) throws Exception {
         Shell.Result rendered = Chart.template(values);
         assertThat(rendered.exitCode()).as(values).isNotZero();
         return rendered.output();
     }
 
-    private static void assertIs(JsonElement actual, String yaml) {
+    private static void assertEqualsYaml(JsonElement actual, String yaml) {
         assertThat(actual).isEqualTo(new Gson().toJsonTree(new Yaml().<Object>load(yaml)));
     }
 
-    private static JsonObject named(Manifest manifest, String kind, String name) {
-        return manifest.of(kind).stream()
+    private static JsonObject findObject(Manifest manifest, String kind, String name) {
+        return manifest.objectsOfKind(kind).stream()
                 .filter(object -> Manifest.name(object).equals(name))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static JsonObject node(Manifest manifest) {
-        return container(manifest.workload("quorumgate"));
+    private static JsonObject nodeContainer(Manifest manifest) {
+        return firstContainer(manifest.workload("quorumgate"));
     }
 
-    private static JsonObject balancer(Manifest manifest) {
-        return container(manifest.workload("quorumgate-balancer"));
+    private static JsonObject balancerContainer(Manifest manifest) {
+        return firstContainer(manifest.workload("quorumgate-balancer"));
     }
 
-    private static List<JsonObject> endpoints(Manifest manifest) {
-        return manifest.of("ServiceMonitor").stream()
-                .flatMap(monitor -> list(at(monitor, "spec"), "endpoints").stream())
+    private static List<JsonObject> serviceMonitorEndpoints(Manifest manifest) {
+        return manifest.objectsOfKind("ServiceMonitor").stream()
+                .flatMap(monitor -> objectList(objectAt(monitor, "spec"), "endpoints").stream())
                 .toList();
     }
 }

@@ -28,51 +28,51 @@ class ReleaseTest {
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeEach
-    void copyTheCheckoutAndSetAVersion() throws Exception {
-        Path helm = ClientTools.library("helm");
+    void copyCheckoutAndSetVersion() throws Exception {
+        Path helm = ClientTools.fetchLibrary("helm");
         environment.putAll(Map.of(
                 "PATH", root + "/bin:" + helm + ":" + System.getenv("PATH"),
                 "GITHUB_REPOSITORY", "Some-Owner/Quorumgate",
                 "RELEASE_IMAGE", ""));
-        ImitatedMac.program(root.resolve("cluster-tests/src/test/clients/fetch"), "echo '" + helm + "'");
-        ImitatedMac.program(root.resolve("bin/docker"), "echo \"$*\" >>calls; [ \"$1\" != \"$FAILING\" ]");
-        run(0, "cp -R '" + Build.root() + "'/{pom.xml,README.md,scripts,docker,docs} . && scripts/version 98.7.6");
+        FakeMacOs.writeScript(root.resolve("cluster-tests/src/test/clients/fetch"), "echo '" + helm + "'");
+        FakeMacOs.writeScript(root.resolve("bin/docker"), "echo \"$*\" >>calls; [ \"$1\" != \"$FAILING\" ]");
+        runShell(0, "cp -R '" + Build.root() + "'/{pom.xml,README.md,scripts,docker,docs} . && scripts/version 98.7.6");
     }
 
     @Test
-    void theVersionIsSetEverywhere() throws Exception {
-        assertThat(run(0, "scripts/version")).isEqualTo("98.7.6\n");
-        assertThat(run(0, "docker/kubernetes/render"))
+    void versionScriptUpdatesManifestAndDocs() throws Exception {
+        assertThat(runShell(0, "scripts/version")).isEqualTo("98.7.6\n");
+        assertThat(runShell(0, "docker/kubernetes/render"))
                 .contains("image: quorumgate:98.7.6")
                 .isEqualTo(Files.readString(root.resolve("docker/kubernetes/quorumgate.yaml")));
-        assertThat(run(0, "grep -rIoE '(quorumgate:|image\\.tag=)[0-9]+\\.[0-9]+\\.[0-9]+' README.md docker docs/*.md")
+        assertThat(runShell(0, "grep -rIoE '(quorumgate:|image\\.tag=)[0-9]+\\.[0-9]+\\.[0-9]+' README.md docker docs/*.md")
                         .lines())
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith("98.7.6"));
     }
 
     @Test
-    void theChartUsesThePublishedImageUnlessTheValuesNameAnotherOne() throws Exception {
-        run(0, "scripts/release chart v98.7.6");
+    void chartUsesPublishedImageUnlessOverridden() throws Exception {
+        runShell(0, "scripts/release chart v98.7.6");
         String template = "helm template target/release/quorumgate-98.7.6.tgz ";
 
-        assertThat(run(0, template + "--set prometheusRule.enabled=true"))
+        assertThat(runShell(0, template + "--set prometheusRule.enabled=true"))
                 .contains("image: " + IMAGE + "\n", "QuorumgateNoLeader");
-        assertThat(run(0, template + "--set image.registry=a.example"))
+        assertThat(runShell(0, template + "--set image.registry=a.example"))
                 .contains("image: a.example/quorumgate:98.7.6\n");
-        assertThat(run(0, template + "--set image.repository=a.example/q")).contains("image: a.example/q:98.7.6\n");
-        assertThat(run(0, template + "--set image.tag=0.3.0"))
+        assertThat(runShell(0, template + "--set image.repository=a.example/q")).contains("image: a.example/q:98.7.6\n");
+        assertThat(runShell(0, template + "--set image.tag=0.3.0"))
                 .contains("image: " + IMAGE.replace("98.7.6", "0.3.0") + "\n");
-        assertThat(run(0, template + "--set image.tag=0.2.0")).contains("image: quorumgate:0.2.0\n");
-        assertThat(run(0, template + "--set image.tag=latest")).contains("image: quorumgate:latest\n");
+        assertThat(runShell(0, template + "--set image.tag=0.2.0")).contains("image: quorumgate:0.2.0\n");
+        assertThat(runShell(0, template + "--set image.tag=latest")).contains("image: quorumgate:latest\n");
     }
 
     @Test
     void pushesBothArchitecturesAsOneImage() throws Exception {
-        addImage("x86_64");
-        addImage("aarch64");
+        createImageArchive("x86_64");
+        createImageArchive("aarch64");
 
-        run(0, "scripts/release push v98.7.6");
+        runShell(0, "scripts/release push v98.7.6");
 
         assertThat(root.resolve("calls")).hasContent("""
                 load --input %1$s/target/release/quorumgate-98.7.6-image-x86_64.tar.gz
@@ -86,25 +86,25 @@ class ReleaseTest {
     }
 
     @Test
-    void publishesNoIncompleteOrMisnamedImage() throws Exception {
-        addImage("x86_64");
-        assertThat(run(1, "scripts/release push")).contains("image-aarch64.tar.gz is missing");
-        addImage("aarch64");
-        assertThat(run(1, "scripts/release push v1.0.0")).contains("pom.xml has the version 98.7.6");
-        assertThat(run(1, "GITHUB_REPOSITORY= scripts/release push")).contains("set RELEASE_IMAGE");
-        assertThat(run(1, "RELEASE_IMAGE=a.example/q:1 scripts/release push")).contains("without a tag");
+    void doesNotPublishIncompleteOrMisnamedImage() throws Exception {
+        createImageArchive("x86_64");
+        assertThat(runShell(1, "scripts/release push")).contains("image-aarch64.tar.gz is missing");
+        createImageArchive("aarch64");
+        assertThat(runShell(1, "scripts/release push v1.0.0")).contains("pom.xml has the version 98.7.6");
+        assertThat(runShell(1, "GITHUB_REPOSITORY= scripts/release push")).contains("set RELEASE_IMAGE");
+        assertThat(runShell(1, "RELEASE_IMAGE=a.example/q:1 scripts/release push")).contains("without a tag");
         assertThat(root.resolve("calls")).doesNotExist();
 
-        run(1, "FAILING=push scripts/release push");
+        runShell(1, "FAILING=push scripts/release push");
         assertThat(root.resolve("calls")).content().doesNotContain("imagetools");
     }
 
-    private void addImage(String architecture) throws Exception {
+    private void createImageArchive(String architecture) throws Exception {
         Path directory = Files.createDirectories(root.resolve("target/release"));
         Files.createFile(directory.resolve("quorumgate-98.7.6-image-" + architecture + ".tar.gz"));
     }
 
-    private String run(int exitCode, String line) throws Exception {
+    private String runShell(int exitCode, String line) throws Exception {
         Shell.Result result =
                 Shell.run(List.of("bash", "-c", "cd \"$0\" && " + line, root.toString()), environment, "");
         assertThat(result.exitCode()).as("%s%n%s", line, result.output()).isEqualTo(exitCode);

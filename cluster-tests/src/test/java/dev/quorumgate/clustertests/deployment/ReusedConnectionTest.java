@@ -39,80 +39,80 @@ import org.junit.jupiter.api.Timeout;
  */
 @ClusterTest
 class ReusedConnectionTest {
-    private static final Duration TIME = Duration.ofMinutes(Long.getLong("reused.minutes", 4));
-    private static final List<Integer> PAUSE_SECONDS = List.of(60, 61, 76, 121);
-    private static final int CLIENTS_EACH = 5;
+    private static final Duration DURATION = Duration.ofMinutes(Long.getLong("reused.minutes", 4));
+    private static final List<Integer> INTERVAL_SECONDS = List.of(60, 61, 76, 121);
+    private static final int CLIENTS_PER_INTERVAL = 5;
 
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     @Test
-    void neverLosesAPush(TestRun run) throws Exception {
+    void pushesSucceedOnLongIdleConnections(TestRun run) throws Exception {
         ComposedCluster compose = ComposedCluster.start(run);
         ClusterNode killed = compose.cluster().leader();
         ClusterNode survivor = compose.cluster().followers().get(0);
         Gateway haProxy = compose.startHaProxy();
         Gateway nginx = compose.startNginx();
-        Map<String, Gateway> ways = Map.of("HAProxy", haProxy, "nginx", nginx, "node", survivor.gateway());
+        Map<String, Gateway> targets = Map.of("HAProxy", haProxy, "nginx", nginx, "node", survivor.gateway());
         AtomicInteger stored = new AtomicInteger();
         Queue<String> lost = new ConcurrentLinkedQueue<>();
-        List<Client> clients = new ArrayList<>();
-        List<Future<?>> pushing = new ArrayList<>();
-        ScheduledExecutorService times = Executors.newScheduledThreadPool(8);
+        List<KeepAliveClient> clients = new ArrayList<>();
+        List<Future<?>> pushTasks = new ArrayList<>();
+        ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(8);
         try {
-            for (Map.Entry<String, Gateway> way : ways.entrySet()) {
-                for (int i = 0; i < PAUSE_SECONDS.size() * CLIENTS_EACH; i++) {
-                    int pause = PAUSE_SECONDS.get(i % PAUSE_SECONDS.size());
-                    String name = way.getKey() + "-" + i;
-                    Client client = new Client(URI.create(way.getValue().url()), "/metrics/job/" + name);
+            for (Map.Entry<String, Gateway> target : targets.entrySet()) {
+                for (int i = 0; i < INTERVAL_SECONDS.size() * CLIENTS_PER_INTERVAL; i++) {
+                    int interval = INTERVAL_SECONDS.get(i % INTERVAL_SECONDS.size());
+                    String name = target.getKey() + "-" + i;
+                    KeepAliveClient client = new KeepAliveClient(URI.create(target.getValue().url()), "/metrics/job/" + name);
                     clients.add(client);
-                    pushing.add(times.scheduleWithFixedDelay(
+                    pushTasks.add(scheduler.scheduleWithFixedDelay(
                             () -> {
-                                String told = client.push();
-                                if (told.contains(" 200 ")) {
+                                String outcome = client.push();
+                                if (outcome.contains(" 200 ")) {
                                     stored.incrementAndGet();
                                 } else {
-                                    lost.add(name + " after " + pause + " s: " + told);
+                                    lost.add(name + " after " + interval + " s: " + outcome);
                                 }
                             },
                             i,
-                            pause,
+                            interval,
                             TimeUnit.SECONDS));
                 }
             }
-            times.schedule(
+            scheduler.schedule(
                             () -> {
                                 killed.kill();
                                 return true;
                             },
-                            TIME.toSeconds() / 2,
+                            DURATION.toSeconds() / 2,
                             TimeUnit.SECONDS)
                     .get();
-            times.schedule(() -> {}, TIME.toSeconds() / 2, TimeUnit.SECONDS).get();
+            scheduler.schedule(() -> {}, DURATION.toSeconds() / 2, TimeUnit.SECONDS).get();
         } finally {
-            pushing.forEach(each -> each.cancel(false));
-            times.shutdownNow();
-            assertThat(times.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-            for (Client client : clients) {
+            pushTasks.forEach(each -> each.cancel(false));
+            scheduler.shutdownNow();
+            assertThat(scheduler.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+            for (KeepAliveClient client : clients) {
                 client.close();
             }
         }
 
-        run.note(stored + " pushes stored");
+        run.logNote(stored + " pushes stored");
         assertThat(lost).isEmpty();
         assertThat(stored).hasValueGreaterThan(2 * clients.size());
     }
 
     /** A client that sends all pushes over one connection, and never reconnects. */
-    private static final class Client implements Closeable {
+    private static final class KeepAliveClient implements Closeable {
         private final Socket socket;
         private final BufferedReader responses;
         private final byte[] request;
 
-        Client(URI to, String path) throws IOException {
-            this.socket = new Socket(to.getHost(), to.getPort());
+        KeepAliveClient(URI server, String path) throws IOException {
+            this.socket = new Socket(server.getHost(), server.getPort());
             this.responses =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-            this.request = ("PUT " + path + " HTTP/1.1\r\nHost: " + to.getAuthority()
+            this.request = ("PUT " + path + " HTTP/1.1\r\nHost: " + server.getAuthority()
                             + "\r\nContent-Length: 9\r\n\r\nreused 1\n")
                     .getBytes(StandardCharsets.ISO_8859_1);
         }
@@ -123,24 +123,24 @@ class ReusedConnectionTest {
          */
         String push() {
             try {
-                return answer();
+                return sendAndReadStatusLine();
             } catch (IOException e) {
                 return e.toString();
             }
         }
 
-        private String answer() throws IOException {
+        private String sendAndReadStatusLine() throws IOException {
             socket.getOutputStream().write(request);
-            String first = responses.readLine();
-            if (first == null) {
+            String statusLine = responses.readLine();
+            if (statusLine == null) {
                 throw new IOException("the connection was closed");
             }
-            for (String line = first; line != null && !line.isEmpty(); line = responses.readLine()) {
+            for (String line = statusLine; line != null && !line.isEmpty(); line = responses.readLine()) {
                 if (line.toLowerCase(Locale.ROOT).startsWith("connection: close")) {
-                    throw new IOException("the connection is to be closed after: " + first);
+                    throw new IOException("the connection is to be closed after: " + statusLine);
                 }
             }
-            return first;
+            return statusLine;
         }
 
         @Override

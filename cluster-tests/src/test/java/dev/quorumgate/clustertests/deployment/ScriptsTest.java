@@ -9,8 +9,8 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
-import dev.quorumgate.clustertests.harness.machine.LonelyHost;
+import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.machine.IsolatedHost;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ class ScriptsTest {
     private static final String SCRAPE = "curl -sSf http://127.0.0.1:%d/metrics";
     private static final String SAMPLE = "some_metric{instance=\"\",job=\"some_job\"} 3.14";
 
-    private static final String OPEN_A_SOCKET_AND_RUN = """
+    private static final String SOCKET_ACTIVATION_SCRIPT = """
             import os, socket, sys
             opened = socket.create_server(("127.0.0.1", int(sys.argv[1])))
             if opened.fileno() == 3:
@@ -47,43 +47,43 @@ class ScriptsTest {
 
     @BeforeEach
     void requireCurl() {
-        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+        assumeTrue(Shell.isOnPath("curl"), "skipped: the program 'curl' is missing");
         Build.publishNodeJar();
     }
 
     @Test
-    void servesWithoutAnyFlag(TestRun run) throws Exception {
-        assertThat(serve(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
+    void nodeStartsWithoutFlags(TestRun run) throws Exception {
+        assertThat(runReadmeQuickStart(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
     }
 
     /** Tagged {@code long}, because the training run that creates the class archive starts a whole cluster. */
     @Tag("long")
     @Test
-    void servesWithAClassArchive(TestRun run) throws Exception {
+    void nodeCreatesClassArchiveWhenEnabled(TestRun run) throws Exception {
         // Delete the archive afterwards, or the nodes of later tests would use it.
-        run.atEnd(() -> Shell.require(List.of(
+        run.addCleanup(() -> Shell.runChecked(List.of(
                 "bash",
                 "-c",
                 "rm -f \"$0\"/node/target/cache/classes-*",
                 Build.root().toString())));
-        assertThat(serve(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
+        assertThat(runReadmeQuickStart(run, "QUORUMGATE_CLASS_ARCHIVE=true"))
                 .noneMatch(line -> line.contains("will take longer") || line.contains("has no effect"));
         assertThat(Build.root().resolve("node/target/cache")).isDirectoryContaining("glob:**/classes-*");
     }
 
     /** Starts, uses and stops a node as the README does, and returns its log. */
-    private static List<String> serve(TestRun run, String variable) throws Exception {
-        LonelyHost host = LonelyHost.create(run);
+    private static List<String> runReadmeQuickStart(TestRun run, String variable) throws Exception {
+        IsolatedHost host = IsolatedHost.create(run);
         Path directory = run.directory("empty");
         List<String> command = new ArrayList<>(host.commandPrefix());
-        command.addAll(List.of("env", "-C", directory.toString(), variable, script("quorumgate")));
-        NodeProcess node = run.process("quorumgate", command);
+        command.addAll(List.of("env", "-C", directory.toString(), variable, scriptPath("quorumgate")));
+        NodeProcess node = run.newProcess("quorumgate", command);
         node.start();
 
-        node.log().awaitSaying("is ready");
-        assertThat(host.shell(PUSH.formatted(9091), Map.of()).exitCode()).isZero();
+        node.log().awaitMessage("is ready");
+        assertThat(host.runShell(PUSH.formatted(9091), Map.of()).exitCode()).isZero();
 
-        assertThat(host.shell(SCRAPE.formatted(9091), Map.of()).output().lines())
+        assertThat(host.runShell(SCRAPE.formatted(9091), Map.of()).output().lines())
                 .contains(SAMPLE);
         assertThat(Shell.run(List.of("find", directory.resolve("data").toString(), "-perm", "/077"))
                         .output())
@@ -109,8 +109,8 @@ class ScriptsTest {
                 "try-deb",
                 "try-readme"
             })
-    void explainsItself(String name) throws Exception {
-        Shell.Result result = Shell.run(List.of(script(name), "--help"));
+    void scriptPrintsUsageForHelpFlag(String name) throws Exception {
+        Shell.Result result = Shell.run(List.of(scriptPath(name), "--help"));
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.output()).contains("scripts/" + name);
@@ -122,25 +122,25 @@ class ScriptsTest {
      */
     @Tag("long")
     @Test
-    void respectsTheChosenGarbageCollectorAndItsLog(TestRun run) throws Exception {
+    void honorsCustomGarbageCollectorAndGcLogging(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
-        NodeProcess node = run.process(
+        NodeProcess node = run.newProcess(
                 "quorumgate",
                 List.of(
                         "env",
                         "QUORUMGATE_JAVA_OPTS=-XX:+UseParallelGC -Xlog:gc",
-                        script("quorumgate"),
+                        scriptPath("quorumgate"),
                         "serve",
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
                         "--storage.path=" + run.directory("data")));
         node.start();
-        node.log().awaitSaying("is ready");
-        node.log().awaitSaying("Using Parallel");
+        node.log().awaitMessage("is ready");
+        node.log().awaitMessage("Using Parallel");
 
         Shell.Result status = Shell.run(
-                List.of(script("quorumgate"), "status", "--endpoints", address.admin()),
+                List.of(scriptPath("quorumgate"), "status", "--endpoints", address.admin()),
                 Map.of("QUORUMGATE_JAVA_OPTS", "-XX:+UseG1GC"),
                 "");
 
@@ -154,24 +154,24 @@ class ScriptsTest {
      */
     @Tag("long")
     @Test
-    void servesOnASocketFromSystemd(TestRun run) throws Exception {
-        assumeTrue(Shell.has("python3"), "skipped: the program 'python3' is missing");
+    void supportsSystemdSocketActivation(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("python3"), "skipped: the program 'python3' is missing");
         NodeAddress address = NodeAddress.onLoopback();
-        NodeProcess node = run.process(
+        NodeProcess node = run.newProcess(
                 "activated",
                 List.of(
                         "python3",
                         "-c",
-                        OPEN_A_SOCKET_AND_RUN,
+                        SOCKET_ACTIVATION_SCRIPT,
                         Integer.toString(address.httpPort()),
-                        script("quorumgate"),
+                        scriptPath("quorumgate"),
                         "--web.systemd-socket",
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
                         "--storage.path=" + run.directory("data")));
         node.start();
 
-        node.log().awaitSaying("is ready");
+        node.log().awaitMessage("is ready");
         Shell.Result push = Shell.run(List.of("sh", "-c", PUSH.formatted(address.httpPort())));
         int exitCode = node.stop();
 
@@ -183,54 +183,54 @@ class ScriptsTest {
 
     @Tag("long")
     @Test
-    void aClusterLosesANodeAndGetsItBack(TestRun run) throws Exception {
-        LonelyHost host = LonelyHost.create(run);
+    void clusterScriptKillsAndRestartsNodesWithoutDataLoss(TestRun run) throws Exception {
+        IsolatedHost host = IsolatedHost.create(run);
         Map<String, String> environment =
                 Map.of("QUORUMGATE_CLUSTER", run.directory("cluster").toString(), "QUORUMGATE_JAVA_OPTS", "-Xmx256m");
-        run.atEnd(() -> host.shell(script("cluster") + " down", environment));
+        run.addCleanup(() -> host.runShell(scriptPath("cluster") + " down", environment));
 
-        Shell.Result up = host.shell(script("cluster") + " up --nodes 3 -- --push.timeout=20s", environment);
+        Shell.Result up = host.runShell(scriptPath("cluster") + " up --nodes 3 -- --push.timeout=20s", environment);
         assertThat(up.exitCode()).as(up.output()).isZero();
         assertThat(up.output()).containsPattern("n1 +(leader|follower) ").containsPattern("n3 +(leader|follower) ");
-        assertThat(host.shell(PUSH.formatted(9091), environment).exitCode()).isZero();
+        assertThat(host.runShell(PUSH.formatted(9091), environment).exitCode()).isZero();
 
-        Shell.Result kill = host.shell(script("cluster") + " kill n1", environment);
+        Shell.Result kill = host.runShell(scriptPath("cluster") + " kill n1", environment);
         assertThat(kill.exitCode()).as(kill.output()).isZero();
         // A follower applies committed entries when the leader's next message arrives, and {@code status} does not wait
         // for that.
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "the push on n2, in its status",
-                () -> assertThat(host.shell(script("cluster") + " status", environment)
+                () -> assertThat(host.runShell(scriptPath("cluster") + " status", environment)
                                 .output())
                         .containsPattern("n1 +down")
                         .containsPattern("n2 +(leader|follower) .* 1 +1 "));
-        assertThat(host.shell(SCRAPE.formatted(9093), environment).output().lines())
+        assertThat(host.runShell(SCRAPE.formatted(9093), environment).output().lines())
                 .contains(SAMPLE);
-        assertThat(host.shell(script("quorumgate") + " --timeout 30s group list", environment)
+        assertThat(host.runShell(scriptPath("quorumgate") + " --timeout 30s group list", environment)
                         .output())
                 .as("a command without endpoints")
                 .contains("some_job");
 
-        Shell.Result start = host.shell(script("cluster") + " start n1", environment);
+        Shell.Result start = host.runShell(scriptPath("cluster") + " start n1", environment);
         assertThat(start.exitCode()).as(start.output()).isZero();
-        assertThat(host.shell(SCRAPE.formatted(9091), environment).output().lines())
+        assertThat(host.runShell(SCRAPE.formatted(9091), environment).output().lines())
                 .contains(SAMPLE);
 
-        Shell.Result restart = host.shell(script("cluster") + " restart --rolling", environment);
+        Shell.Result restart = host.runShell(scriptPath("cluster") + " restart --rolling", environment);
         assertThat(restart.exitCode()).as(restart.output()).isZero();
         assertThat(restart.output()).contains("n1 is back", "n2 is back", "n3 is back");
-        assertThat(host.shell(SCRAPE.formatted(9092), environment).output().lines())
+        assertThat(host.runShell(SCRAPE.formatted(9092), environment).output().lines())
                 .contains(SAMPLE);
 
-        Shell.Result down = host.shell(script("cluster") + " down", environment);
+        Shell.Result down = host.runShell(scriptPath("cluster") + " down", environment);
         assertThat(down.exitCode()).as(down.output()).isZero();
-        assertThat(host.shell(script("cluster") + " status", environment).output())
+        assertThat(host.runShell(scriptPath("cluster") + " status", environment).output())
                 .containsPattern("n1 +down")
                 .containsPattern("n2 +down")
                 .containsPattern("n3 +down");
     }
 
-    private static String script(String name) {
+    private static String scriptPath(String name) {
         return Build.root().resolve("scripts").resolve(name).toString();
     }
 }

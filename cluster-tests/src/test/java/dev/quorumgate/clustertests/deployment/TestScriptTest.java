@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Shell;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,15 +52,15 @@ class TestScriptTest {
         write("cluster-tests/src/test/java/faults/StopTest.java", "");
         Matcher programs = PROGRAM_AND_PACKAGE.matcher(read("scripts/test"));
         while (programs.find()) {
-            stub("bin/" + programs.group(1), "");
+            writeStub("bin/" + programs.group(1), "");
         }
-        stub("docker/verify", "");
-        stub("scripts/peers", "");
-        stub("cluster-tests/src/test/clients/fetch", "");
-        stub("bin/sudo", "shift; \"$@\"");
-        stub("bin/install", "cat >/dev/null");
-        stub("bin/apt-get", "echo \"apt-get $*\" >>calls");
-        stub("bin/mvn", """
+        writeStub("docker/verify", "");
+        writeStub("scripts/peers", "");
+        writeStub("cluster-tests/src/test/clients/fetch", "");
+        writeStub("bin/sudo", "shift; \"$@\"");
+        writeStub("bin/install", "cat >/dev/null");
+        writeStub("bin/apt-get", "echo \"apt-get $*\" >>calls");
+        writeStub("bin/mvn", """
                 [[ $* != *--version ]] || exit 0
                 echo "mvn $*" >>calls
                 case $* in
@@ -69,19 +69,19 @@ class TestScriptTest {
                 esac
                 """);
         write("checks", "");
-        testsReport(PASSED, "");
-        Shell.require(List.of("bash", "-c", "ln -s $(type -P " + TOOLS + ") \"$0\"", root + "/bin"));
+        stubTestResults(PASSED, "");
+        Shell.runChecked(List.of("bash", "-c", "ln -s $(type -P " + TOOLS + ") \"$0\"", root + "/bin"));
         environment.putAll(Map.of(
                 "PATH", root + "/bin", "JAVA_HOME", System.getProperty("java.home"), "CI", "", "JAZZER_FUZZ", ""));
         environment.put("QUORUMGATE_TEST_LOCK", root + "/lock");
     }
 
     @Test
-    void eachTestClassOfTheProjectIsInExactlyOneArea() throws Exception {
+    void everyTestClassBelongsToExactlyOneTestArea() throws Exception {
         String script = Build.root().resolve("scripts/test").toString();
         List<Path> inAreas = new ArrayList<>();
-        for (String area : Shell.require(List.of(script, "--areas")).lines().toList()) {
-            String classes = Shell.require(List.of(script, "--areas", area));
+        for (String area : Shell.runChecked(List.of(script, "--areas")).lines().toList()) {
+            String classes = Shell.runChecked(List.of(script, "--areas", area));
             assertThat(classes).as(area).isNotBlank();
             classes.lines().forEach(name -> inAreas.add(Build.root().resolve(name + ".java")));
         }
@@ -100,27 +100,27 @@ class TestScriptTest {
     }
 
     @Test
-    void theQuickRunInstallsFetchesAndChecksNothing() throws Exception {
+    void quickRunSkipsInstallationDownloadsAndStaticChecks() throws Exception {
         Files.delete(root.resolve("bin/zsh"));
-        stub("scripts/peers", "echo peers >>calls");
-        stub("cluster-tests/src/test/clients/fetch", "echo fetch >>calls");
+        writeStub("scripts/peers", "echo peers >>calls");
+        writeStub("cluster-tests/src/test/clients/fetch", "echo fetch >>calls");
 
-        assertThat(run(0)).containsSubsequence("not run: ", "--rest", "--long", "1 passed");
+        assertThat(runScript(0)).containsSubsequence("not run: ", "--rest", "--long", "1 passed");
         assertThat(read("calls")).hasLineCount(1).contains(" -Pquick-tests");
     }
 
     @Test
-    void theQuickRunNamesAMissingTool() throws Exception {
+    void quickRunReportsMissingMaven() throws Exception {
         Files.delete(root.resolve("bin/mvn"));
 
-        assertThat(run(1)).contains("apt-get install maven");
+        assertThat(runScript(1)).contains("apt-get install maven");
         assertThat(root.resolve("calls")).doesNotExist();
     }
 
     @Test
-    void ciInstallsAndThenRunsBothHalves() throws Exception {
+    void ciInstallsToolsThenRunsQuickAndRemainingTests() throws Exception {
         Files.delete(root.resolve("bin/zsh"));
-        stub("scripts/test", read("scripts/test"));
+        writeStub("scripts/test", read("scripts/test"));
 
         Shell.Result result = Shell.run(List.of("bash", root + "/.ci/run"), environment, "");
 
@@ -131,8 +131,8 @@ class TestScriptTest {
     }
 
     @Test
-    void ciFailsIfOnlyTheChecksFail() throws Exception {
-        stub("scripts/test", read("scripts/test"));
+    void ciFailsIfOnlyStaticChecksFail() throws Exception {
+        writeStub("scripts/test", read("scripts/test"));
         write("checks", "echo '[ERROR] warnings found'; exit 1");
 
         Shell.Result result = Shell.run(List.of("bash", root + "/.ci/run"), environment, "");
@@ -143,19 +143,19 @@ class TestScriptTest {
 
     @ParameterizedTest(name = "on macOS: {0}")
     @ValueSource(booleans = {false, true})
-    void aRunWithClustersWaitsForAnotherOne(boolean isMac) throws Exception {
+    void concurrentClusterTestRunsAreSerialized(boolean isMac) throws Exception {
         if (isMac) {
-            environment.putAll(ImitatedMac.environment(root.resolve("bin")));
+            environment.putAll(FakeMacOs.createEnvironment(root.resolve("bin")));
             Files.delete(root.resolve("bin/flock"));
         }
-        testsReport(PASSED, "[[ $* != *KillTest* ]] || cat");
-        Process first = start("KillTest");
+        stubTestResults(PASSED, "[[ $* != *KillTest* ]] || cat");
+        Process first = startScript("KillTest");
         Process second;
         try {
-            Waiting.until("the first run has begun", () -> Files.exists(root.resolve("calls")));
-            second = start("StopTest");
-            Waiting.until("the second run waits", () -> read("StopTest.log").contains("waiting for another run"));
-            run(0, "ParserTest");
+            Await.until("the first run has begun", () -> Files.exists(root.resolve("calls")));
+            second = startScript("StopTest");
+            Await.until("the second run waits", () -> read("StopTest.log").contains("waiting for another run"));
+            runScript(0, "ParserTest");
             assertThat(read("calls")).doesNotContain("StopTest");
         } finally {
             first.getOutputStream().close();
@@ -167,25 +167,25 @@ class TestScriptTest {
     }
 
     @Test
-    void runsTheClassesOfAnAreaWithoutTheChecks() throws Exception {
-        run(0, "--long", "faults");
+    void runsSelectedTestAreaWithoutStaticChecks() throws Exception {
+        runScript(0, "--long", "faults");
 
         assertThat(read("calls")).hasLineCount(1).contains(" -Dtest=faults/StopTest.java -Dtests.excluded= ");
     }
 
     @Test
-    void refusesAnUnknownAreaOrSeveral() throws Exception {
-        assertThat(run(1, "--long", "fault")).contains("there is no area 'fault'; the areas are: slow faults rest");
-        assertThat(run(1, "--long", "faults", "slow")).contains("either one area or test classes");
-        assertThat(run(1, "--rest", "faults")).contains("--rest takes neither");
+    void rejectsUnknownOrMultipleTestAreas() throws Exception {
+        assertThat(runScript(1, "--long", "fault")).contains("there is no area 'fault'; the areas are: slow faults rest");
+        assertThat(runScript(1, "--long", "faults", "slow")).contains("either one area or test classes");
+        assertThat(runScript(1, "--rest", "faults")).contains("--rest takes neither");
         assertThat(root.resolve("calls")).doesNotExist();
     }
 
     @Test
-    void aNamedClassShowsWhatItPrintsButNotItsLog() throws Exception {
-        testsReport(PASSED, "echo '[INFO] Running a.KillTest'; echo 'a measurement'; echo 'ERROR expected' >&2");
+    void singleClassRunShowsStdoutButNotStderr() throws Exception {
+        stubTestResults(PASSED, "echo '[INFO] Running a.KillTest'; echo 'a measurement'; echo 'ERROR expected' >&2");
 
-        assertThat(run(0, "--long", "KillTest#pass*", "-Dseed=7"))
+        assertThat(runScript(0, "--long", "KillTest#pass*", "-Dseed=7"))
                 .contains("a measurement")
                 .doesNotContain("ERROR");
         assertThat(read("calls")).hasLineCount(1).contains(" -Dtest=KillTest#pass* ", " -Dseed=7");
@@ -196,20 +196,20 @@ class TestScriptTest {
         write("node/target/surefire-reports/TEST-old.xml", "<testsuite>" + PASSED + "</testsuite>");
         write("tests", "");
 
-        assertThat(run(1, "KillTest#typo")).contains("no test ran").endsWith("\n0 passed, 1 failed, 0 skipped\n");
+        assertThat(runScript(1, "KillTest#typo")).contains("no test ran").endsWith("\n0 passed, 1 failed, 0 skipped\n");
     }
 
     @Test
-    void aFirstRunIsQuietChecksOnceAndNamesWhatWasSkipped() throws Exception {
+    void firstRunHidesBuildLogAndListsSkippedTests() throws Exception {
         Files.delete(root.resolve("bin/zsh"));
-        stub("scripts/peers", "echo 'no network'; exit 1");
-        testsReport(PASSED + """
+        writeStub("scripts/peers", "echo 'no network'; exit 1");
+        stubTestResults(PASSED + """
                 <testcase classname='a.DiskTest' name='fills'>
                 <skipped>org.opentest4j.TestAbortedException: Assumption failed: skipped: needs root
                 \tat a.DiskTest.fills(DiskTest.java:1)</skipped></testcase>
                 """, "echo '[INFO] Running a.KillTest'; echo 'ERROR expected'");
 
-        assertThat(run(0, "--rest"))
+        assertThat(runScript(0, "--rest"))
                 .contains("SKIPPED: needs root\n    DiskTest#fills\n", "cannot be fetched: no network", "elapsed: ")
                 .doesNotContain("ERROR")
                 .endsWith("\n1 passed, 0 failed, 1 skipped\n");
@@ -222,46 +222,46 @@ class TestScriptTest {
     }
 
     @Test
-    void runsWhatItCanOnMacOs() throws Exception {
-        environment.putAll(ImitatedMac.environment(root.resolve("bin")));
+    void runsOnMacOsWithoutLinuxOnlyTools() throws Exception {
+        environment.putAll(FakeMacOs.createEnvironment(root.resolve("bin")));
         Files.delete(root.resolve("bin/apt-get"));
         Files.delete(root.resolve("bin/strace"));
         write("scripts/peers", Files.readString(Build.root().resolve("scripts/peers")));
 
-        assertThat(run(0, "--long", "faults")).contains("root or sudo: strace", "need Linux", "1 passed");
+        assertThat(runScript(0, "--long", "faults")).contains("root or sudo: strace", "need Linux", "1 passed");
         assertThat(read("calls")).contains(" -Dtest=faults/StopTest.java ");
-        assertThat(run(1, "Kill")).contains("similar: KillTest");
+        assertThat(runScript(1, "Kill")).contains("similar: KillTest");
     }
 
     @Test
-    void aFindingInAScriptFailsTheRun() throws Exception {
-        stub("bin/shellcheck", "echo 'docker/verify:3:1: warning: x is unused'; exit 1");
+    void shellcheckWarningFailsRun() throws Exception {
+        writeStub("bin/shellcheck", "echo 'docker/verify:3:1: warning: x is unused'; exit 1");
 
-        assertThat(run(1, "--rest")).contains("FAILED: the checks of the code", "x is unused");
+        assertThat(runScript(1, "--rest")).contains("FAILED: the checks of the code", "x is unused");
     }
 
     @Test
-    void aFailedFetchFailsTheRunInCi() throws Exception {
+    void failedDownloadFailsRunInCi() throws Exception {
         environment.put("CI", "true");
-        stub("scripts/peers", "echo 'peers: NOTICE: this is prometheus 2'");
-        stub("cluster-tests/src/test/clients/fetch", "[[ $1 != croniter ]] || { echo 'no network'; exit 1; }");
+        writeStub("scripts/peers", "echo 'peers: NOTICE: this is prometheus 2'");
+        writeStub("cluster-tests/src/test/clients/fetch", "[[ $1 != croniter ]] || { echo 'no network'; exit 1; }");
 
-        assertThat(run(1, "--long"))
+        assertThat(runScript(1, "--long"))
                 .contains("FAILED: the client croniter cannot be fetched: no network", "this is prometheus 2")
                 .endsWith("\n1 passed, 2 failed, 0 skipped\n");
         assertThat(read("calls")).contains(" verify -Dtests.parallel=false -Dtests.excluded=\n");
     }
 
     @Test
-    void showsAFailedTestWithItsCause() throws Exception {
-        testsReport("""
+    void reportsFailedTestWithCause() throws Exception {
+        stubTestResults("""
                 <testcase classname='a.KillTest' name='fails'><error>a push was lost
                 \tat org.junit.Assert.fail(Assert.java:1)
                 \tat dev.quorumgate.KillTest.fails(KillTest.java:7)
                 Caused by: a full disk</error></testcase>
                 """, "echo '[INFO] Quorumgate: cluster tests ..... SKIPPED'; exit 1");
 
-        assertThat(run(1))
+        assertThat(runScript(1))
                 .containsSubsequence("FAILED: KillTest#fails", "a push was lost", "KillTest.java:7", "a full disk")
                 .contains("not run: the module 'cluster tests'")
                 .doesNotContain("org.junit")
@@ -269,30 +269,30 @@ class TestScriptTest {
     }
 
     @Test
-    void showsAFailedBuildWithItsCause() throws Exception {
+    void reportsFailedBuildWithCause() throws Exception {
         write("tests", "echo '[ERROR] A.java:[1,2] cannot find symbol'; exit 1");
 
-        assertThat(run(1)).containsSubsequence("FAILED: the build", "cannot find symbol", "\n0 passed, 1 failed");
+        assertThat(runScript(1)).containsSubsequence("FAILED: the build", "cannot find symbol", "\n0 passed, 1 failed");
     }
 
     @Test
-    void showsFailedChecksWithTheirFindings() throws Exception {
+    void reportsFailedStaticChecksWithFindings() throws Exception {
         write("checks", "echo '[WARNING] A.java:[1,2] [UnusedVariable]'; echo '[ERROR] warnings found'; exit 1");
 
-        assertThat(run(1, "--rest"))
+        assertThat(runScript(1, "--rest"))
                 .containsSubsequence("FAILED: the checks", "UnusedVariable", "\n1 passed, 1 failed");
     }
 
     @Test
-    void runsNoTestAfterAFailedInstallation() throws Exception {
+    void runsNoTestsIfToolInstallationFails() throws Exception {
         Files.delete(root.resolve("bin/zsh"));
-        stub("bin/apt-get", "echo 'E: no mirror'; exit 100");
+        writeStub("bin/apt-get", "echo 'E: no mirror'; exit 100");
 
-        assertThat(run(1, "--long", "faults")).contains("the installation failed", "E: no mirror");
+        assertThat(runScript(1, "--long", "faults")).contains("the installation failed", "E: no mirror");
         assertThat(root.resolve("target/logs/build.log")).doesNotExist();
     }
 
-    private String run(int exitCode, String... arguments) throws Exception {
+    private String runScript(int exitCode, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", root + "/scripts/test"));
         command.addAll(List.of(arguments));
         Shell.Result result = Shell.run(command, environment, "");
@@ -300,7 +300,7 @@ class TestScriptTest {
         return result.output();
     }
 
-    private Process start(String testClass) throws IOException {
+    private Process startScript(String testClass) throws IOException {
         ProcessBuilder script = new ProcessBuilder("bash", root + "/scripts/test", testClass)
                 .redirectErrorStream(true)
                 .redirectOutput(root.resolve(testClass + ".log").toFile());
@@ -309,12 +309,12 @@ class TestScriptTest {
     }
 
     /** Makes the Maven stub write a Surefire report with the given test cases, and then run the shell commands. */
-    private void testsReport(String cases, String commands) throws IOException {
+    private void stubTestResults(String cases, String commands) throws IOException {
         write("surefire-reports/TEST-a.xml", "<testsuite name='KillTest' time='61.2'>" + cases + "</testsuite>");
         write("tests", "mkdir -p cluster-tests/target; cp -r surefire-reports cluster-tests/target\n" + commands);
     }
 
-    private void stub(String file, String commands) throws IOException {
+    private void writeStub(String file, String commands) throws IOException {
         write(file, "#!/usr/bin/env bash\n" + commands + "\n");
         Files.setPosixFilePermissions(root.resolve(file), PosixFilePermissions.fromString("rwx------"));
     }

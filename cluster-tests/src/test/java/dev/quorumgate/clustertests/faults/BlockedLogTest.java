@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class BlockedLogTest {
     @Test
-    void aNodeServesAndStopsWhileItsLogIsBlocked(TestRun run) throws Exception {
+    void nodeServesAndShutsDownWhileLogOutputIsBlocked(TestRun run) throws Exception {
         String pipe = run.directory("log").resolve("pipe").toString();
-        Shell.require(List.of("mkfifo", pipe));
+        Shell.runChecked(List.of("mkfifo", pipe));
         ClusterNode node = run.cluster()
                 .nodes(1)
                 .flags("--log.access")
-                .prefixOf("n1", List.of("sh", "-c", "exec \"$@\" 2<>\"$0\"", pipe))
+                .commandPrefix("n1", List.of("sh", "-c", "exec \"$@\" 2<>\"$0\"", pipe))
                 .start()
                 .leader();
         Gateway gateway = node.gateway();

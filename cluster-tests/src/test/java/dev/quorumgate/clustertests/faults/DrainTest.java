@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -29,17 +29,17 @@ import org.junit.jupiter.api.Test;
 class DrainTest {
     private static final int PUSHES = 60;
 
-    private static final int NOT_FOUND = 3;
-    private static final int REFUSED = 6;
+    private static final int EXIT_NOT_FOUND = 3;
+    private static final int EXIT_REFUSED = 6;
 
     @Tag("long")
     @Test
-    void aDrainedNodeGivesUpLeadershipAndKeepsServing(TestRun run) throws Exception {
+    void drainedNodeGivesUpLeadershipAndKeepsServing(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ClusterNode drained = cluster.leader();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.except(drained));
-        load.awaitMore(PUSHES);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.nodesExcept(drained));
+        load.awaitMorePushes(PUSHES);
 
         Cli.Result drain = cluster.cli().run("drain", drained.name(), "-o", "json");
 
@@ -52,56 +52,56 @@ class DrainTest {
         assertThat(ready.text()).contains("an operator has drained this node");
         assertThat(drained.gateway().push("/job/late", "m 1\n").status()).isEqualTo(200);
         assertThat(drained.gateway().scrapePushed().status()).isEqualTo(200);
-        assertThat(cluster.cli().require("status").out()).contains("drained");
+        assertThat(cluster.cli().runChecked("status").out()).contains("drained");
         assertThat(cluster.cli().run("leader", "transfer", drained.name()).exitCode())
-                .isEqualTo(REFUSED);
-        load.awaitMore(PUSHES);
+                .isEqualTo(EXIT_REFUSED);
+        load.awaitMorePushes(PUSHES);
 
         // Only the drained node has the last push, so it must win the election. It then transfers leadership.
-        ClusterNode leader = TestCluster.leaderAmong(cluster.except(drained));
-        ClusterNode other = cluster.except(drained).stream()
+        ClusterNode leader = TestCluster.leaderAmong(cluster.nodesExcept(drained));
+        ClusterNode other = cluster.nodesExcept(drained).stream()
                 .filter(node -> !node.equals(leader))
                 .findFirst()
                 .orElseThrow();
-        load.sendTo(List.of(other));
+        load.setTargets(List.of(other));
         load.pause();
         other.kill();
         assertThat(leader.gateway().push("/job/last", "m 1\n").status()).isEqualTo(200);
         leader.kill();
         other.start();
-        Waiting.until(other + " leads", () -> other.gateway().isLeader());
+        Await.until(other + " leads", () -> other.gateway().isLeader());
         load.resume();
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
         leader.start();
         TestCluster.awaitReady(leader);
 
-        Cli.Result undrain = cluster.cli().require("undrain", drained.name(), "-o", "json");
+        Cli.Result undrain = cluster.cli().runChecked("undrain", drained.name(), "-o", "json");
         assertThat(undrain.json().get("was_drained").getAsBoolean()).isTrue();
         TestCluster.awaitReady(drained);
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void refusesToDrainTheLastReadyNode(TestRun run) throws Exception {
+    void rejectsDrainOfLastReadyNodeUnlessForced(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        cluster.cli().require("drain", "n1");
-        cluster.cli().require("drain", "n2");
+        cluster.cli().runChecked("drain", "n1");
+        cluster.cli().runChecked("drain", "n2");
 
         Cli.Result last = cluster.cli().run("drain", "n3");
         Cli.Result unknown = cluster.cli().run("drain", "n7");
 
-        assertThat(last.exitCode()).as(last.toString()).isEqualTo(REFUSED);
+        assertThat(last.exitCode()).as(last.toString()).isEqualTo(EXIT_REFUSED);
         assertThat(last.err()).contains("n3 is the last ready member that is not drained", "--force=");
         assertThat(cluster.node("n3").gateway().isReady()).isTrue();
-        assertThat(unknown.exitCode()).as(unknown.toString()).isEqualTo(NOT_FOUND);
+        assertThat(unknown.exitCode()).as(unknown.toString()).isEqualTo(EXIT_NOT_FOUND);
 
         String clusterId = cluster.cli()
-                .require("status", "-o", "json")
+                .runChecked("status", "-o", "json")
                 .json()
                 .get("cluster_id")
                 .getAsString();
-        cluster.cli().require("drain", "n3", "--force=" + clusterId);
+        cluster.cli().runChecked("drain", "n3", "--force=" + clusterId);
         assertThat(cluster.node("n3").gateway().isReady()).isFalse();
         // Even if all nodes are drained, there must be a leader.
         assertThat(cluster.node("n3").gateway().push("/job/all", "m 1\n").status())
@@ -116,7 +116,7 @@ class DrainTest {
     /** Kubernetes also runs {@code drain --wait} for a node that has failed its liveness probe. */
     @Tag("long")
     @Test
-    void waitingForADayEndsSoonIfTheNodeIsFrozen(TestRun run) throws Exception {
+    void drainWithLongWaitFailsFastIfNodeIsFrozen(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         cluster.node("n1").process().pause();
 
@@ -129,7 +129,7 @@ class DrainTest {
     /** Covers {@code drain --wait}, which Kubernetes and operators run before they stop a node. */
     @Tag("long")
     @Test
-    void aStoppingNodeWaitsWhileTheOthersNeedIt(TestRun run) throws Exception {
+    void drainWaitsWhileNodeIsNeededForQuorum(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ClusterNode lost = cluster.node("n1");
         ClusterNode staying = cluster.node("n2");
@@ -139,14 +139,14 @@ class DrainTest {
         CompletableFuture<Cli.Result> other = CompletableFuture.supplyAsync(() -> drain(cluster, "n2", "--wait=38s"));
         Cli.Result needed = drain(cluster, "n3", "--wait=38s", "--allow-full-stop");
 
-        assertThat(other.get().exitCode()).as(other.get().toString()).isEqualTo(REFUSED);
-        assertThat(needed.exitCode()).as(needed.toString()).isEqualTo(REFUSED);
+        assertThat(other.get().exitCode()).as(other.get().toString()).isEqualTo(EXIT_REFUSED);
+        assertThat(needed.exitCode()).as(needed.toString()).isEqualTo(EXIT_REFUSED);
         assertThat(needed.err()).contains("not ready: n1", "do not stop n3");
         assertThat(staying.gateway().push("/job/any", "m 1\n").status()).isEqualTo(200);
         assertThat(cluster.node("n3").gateway().isReady()).isFalse();
 
         lost.start();
-        cluster.cli().require("drain", "n3", "--wait=60s");
+        cluster.cli().runChecked("drain", "n3", "--wait=60s");
         assertThat(lost.gateway().isReady()).isTrue();
 
         CompletableFuture<Cli.Result> second =
@@ -158,43 +158,43 @@ class DrainTest {
 
     @Tag("long")
     @Test
-    void aPermissionToStopIsKnownToTheOthers(TestRun run) throws Exception {
+    void nodeClearedToStopBlocksOtherDrainsAndRemovals(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        cluster.cli().require("drain", "n3", "--wait=60s");
+        cluster.cli().runChecked("drain", "n3", "--wait=60s");
 
         Cli.Result removal = cluster.cli().run("member", "remove", "n1", "--dry-run");
-        assertThat(removal.exitCode()).as(removal.toString()).isEqualTo(REFUSED);
+        assertThat(removal.exitCode()).as(removal.toString()).isEqualTo(EXIT_REFUSED);
         assertThat(removal.err()).contains("n3 may stop at any moment", "quorumgate undrain n3");
         for (String name : List.of("n2", "n1")) {
             Cli.Result next = cluster.cli().run("drain", name, "--wait=3s");
-            assertThat(next.exitCode()).as(next.toString()).isEqualTo(REFUSED);
+            assertThat(next.exitCode()).as(next.toString()).isEqualTo(EXIT_REFUSED);
             assertThat(next.err()).contains("n3 may stop at any moment", "quorumgate undrain n3");
         }
 
-        cluster.cli().require("undrain", "n3");
-        cluster.cli().require("drain", "n2", "--wait=60s");
+        cluster.cli().runChecked("undrain", "n3");
+        cluster.cli().runChecked("drain", "n2", "--wait=60s");
     }
 
     @Tag("long")
     @Test
-    void twoNodesThatAskAtOnceRestartInTurn(TestRun run) throws Exception {
+    void concurrentlyDrainedNodesRestartSequentially(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ClusterNode staying = cluster.followers().get(0);
-        List<ClusterNode> leaving = cluster.except(staying);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(List.of(staying));
+        List<ClusterNode> leaving = cluster.nodesExcept(staying);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(List.of(staying));
 
         List<CompletableFuture<Cli.Result>> drains = leaving.stream()
                 .map(node -> CompletableFuture.supplyAsync(
                         () -> drain(cluster, node.name(), "--wait=3m"), task -> new Thread(task).start()))
                 .toList();
-        Waiting.until("one node may stop", () -> drains.stream().anyMatch(CompletableFuture::isDone));
+        Await.until("one node may stop", () -> drains.stream().anyMatch(CompletableFuture::isDone));
         int first = drains.get(0).isDone() ? 0 : 1;
         int second = 1 - first;
         assertThat(drains.get(first).get().exitCode()).isZero();
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
         assertThat(leaving.get(first).process().stop()).isZero();
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
         assertThat(drains.get(second)).isNotDone();
 
         load.pause();
@@ -202,12 +202,12 @@ class DrainTest {
         assertThat(drains.get(second).get().exitCode()).isZero();
         load.resume();
         assertThat(leaving.get(second).process().stop()).isZero();
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
         load.pause();
         leaving.get(second).start();
         cluster.awaitAllReady();
         load.resume();
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     private static Cli.Result drain(TestCluster cluster, String... arguments) {

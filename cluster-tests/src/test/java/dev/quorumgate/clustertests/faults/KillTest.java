@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -28,11 +28,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 @ClusterTest
 @Isolated("a node must catch up while the load goes on")
 class KillTest {
-    private static final int PUSHES_EACH_PHASE = 100;
+    private static final int PUSHES_PER_PHASE = 100;
 
     @Tag("quick")
     @Test
-    void noPushFailsWhenTheLeaderIsKilled(TestRun run) throws Exception {
+    void noPushFailsWhenLeaderIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
 
         killAndRestart(run, cluster, cluster.leader());
@@ -40,7 +40,7 @@ class KillTest {
 
     @Tag("long")
     @Test
-    void noPushFailsWhenAFollowerIsKilled(TestRun run) throws Exception {
+    void noPushFailsWhenFollowerIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
 
         killAndRestart(run, cluster, cluster.followers().get(0));
@@ -48,23 +48,23 @@ class KillTest {
 
     @Tag("long")
     @Test
-    void aDeadMemberCausesFewWarnings(TestRun run) throws Exception {
+    void leaderLogsDeadMemberWithoutRatisWarnings(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         NodeLog log = cluster.leader().log();
         ClusterNode member = cluster.followers().get(0);
 
         member.kill();
-        Waiting.until(
-                "the leader warns of the member", () -> lastAboutMembers(log).contains("does not respond"));
+        Await.until(
+                "the leader warns of the member", () -> lastReachabilityLine(log).contains("does not respond"));
         member.start();
-        Waiting.until(
-                "the leader reports its return", () -> lastAboutMembers(log).contains("is responding again"));
+        Await.until(
+                "the leader reports its return", () -> lastReachabilityLine(log).contains("is responding again"));
 
-        assertThat(log.linesOfThisLife())
+        assertThat(log.linesSinceStartup())
                 .noneMatch(line -> line.contains("Follower failed") || line.contains("Connection refused: "));
     }
 
-    private static String lastAboutMembers(NodeLog log) {
+    private static String lastReachabilityLine(NodeLog log) {
         return log.lines().stream()
                 .filter(line -> line.contains("caller=UnreachableMemberLogger"))
                 .reduce("", (earlier, later) -> later);
@@ -73,35 +73,35 @@ class KillTest {
     /** RocksDB's native library is 17 MB, so a node that is killed often must not fill the disk with copies. */
     @Tag("long")
     @Test
-    void aKilledNodeLeavesNoTemporaryLibrary(TestRun run) throws Exception {
+    void killedNodeLeavesNoNativeLibraryCopy(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
 
         node.kill();
 
-        assertThat(libraries(run.directory("n1.tmp"))).isEmpty();
-        assertThat(libraries(node.storage())).isEmpty();
+        assertThat(findNativeLibraries(run.directory("n1.tmp"))).isEmpty();
+        assertThat(findNativeLibraries(node.storage())).isEmpty();
     }
 
-    private static List<Path> libraries(Path directory) throws IOException {
-        return Directories.filesBelow(directory).stream()
+    private static List<Path> findNativeLibraries(Path directory) throws IOException {
+        return Directories.listRecursively(directory).stream()
                 .filter(each -> each.toString().endsWith(".so"))
                 .toList();
     }
 
     private static void killAndRestart(TestRun run, TestCluster cluster, ClusterNode victim) throws Exception {
-        List<ClusterNode> others = cluster.except(victim);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(others);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        List<ClusterNode> others = cluster.nodesExcept(victim);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(others);
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
         victim.kill();
-        load.awaitMore(PUSHES_EACH_PHASE);
+        load.awaitMorePushes(PUSHES_PER_PHASE);
         victim.start();
         TestCluster.awaitReady(victim);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
-        scenario.endAndCheck();
-        assertThat(scenario.watch().answered(victim)).isPositive();
+        scenario.stopAndVerify();
+        assertThat(scenario.scrapeMonitor().successCount(victim)).isPositive();
     }
 }

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -33,148 +33,148 @@ import org.junit.jupiter.api.Test;
 class LostLinkTest {
 
     /** Ends between two TCP retransmissions, which occur 12.6 s and 25.4 s after the first transmission. */
-    private static final Duration CUT = Duration.ofSeconds(14);
+    private static final Duration PARTITION_TIME = Duration.ofSeconds(14);
 
     @Tag("long")
     @Test
-    void aMemberReturnsSoonAfterItsNetworkRecovers(TestRun run) throws Exception {
+    void memberRecoversSoonAfterPartitionHeals(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster().network(network).start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
         ClusterNode follower = cluster.followers().get(0);
-        load.sendTo(cluster.except(follower));
+        load.setTargets(cluster.nodesExcept(follower));
 
-        cut(network, follower);
+        partitionAndHeal(network, follower);
         Instant healed = Instant.now();
         TestCluster.awaitReady(follower);
-        Duration away = Duration.between(healed, Instant.now());
-        run.note("back after " + away.toMillis() + " ms");
-        load.sendTo(cluster.all());
-        load.awaitMore(50);
+        Duration recoveryTime = Duration.between(healed, Instant.now());
+        run.logNote("back after " + recoveryTime.toMillis() + " ms");
+        load.setTargets(cluster.allNodes());
+        load.awaitMorePushes(50);
 
-        scenario.endAndCheck();
-        assertThat(away).isLessThan(CUT.dividedBy(2));
+        scenario.stopAndVerify();
+        assertThat(recoveryTime).isLessThan(PARTITION_TIME.dividedBy(2));
     }
 
     @Tag("long")
     @Test
-    void survivesTheDeathOfTheLeaderRightAfterwards(TestRun run) throws Exception {
+    void survivesLeaderCrashRightAfterPartitionHeals(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster().network(network).start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
-        load.sendTo(cluster.except(follower));
+        load.setTargets(cluster.nodesExcept(follower));
 
-        cut(network, follower);
+        partitionAndHeal(network, follower);
         TestCluster.awaitReady(follower);
-        load.sendTo(cluster.except(leader));
+        load.setTargets(cluster.nodesExcept(leader));
         Instant killed = Instant.now();
         leader.kill();
-        load.awaitMore(1);
-        Duration without = Duration.between(killed, Instant.now());
-        run.note("pushes go on after " + without.toMillis() + " ms");
-        load.awaitMore(50);
+        load.awaitMorePushes(1);
+        Duration outage = Duration.between(killed, Instant.now());
+        run.logNote("pushes go on after " + outage.toMillis() + " ms");
+        load.awaitMorePushes(50);
         leader.start();
         Instant restarted = Instant.now();
         TestCluster.awaitReady(leader);
-        run.note("the killed one is ready after "
+        run.logNote("the killed one is ready after "
                 + Duration.between(restarted, Instant.now()).toMillis() + " ms");
 
-        scenario.endAndCheck();
-        assertThat(without).isLessThan(CUT.dividedBy(2));
+        scenario.stopAndVerify();
+        assertThat(outage).isLessThan(PARTITION_TIME.dividedBy(2));
     }
 
     @Tag("long")
     @Test
-    void aNodeThatReachesAMajorityButNotTheLeaderAcceptsPushes(TestRun run) throws Exception {
+    void followerPartitionedOnlyFromLeaderAcceptsPushes(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster().network(network).start();
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(List.of(follower));
-        load.awaitMore(10);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(List.of(follower));
+        load.awaitMorePushes(10);
 
         network.cutBetween(leader, follower);
-        load.awaitMore(500);
+        load.awaitMorePushes(500);
         network.heal();
         TestCluster.awaitReady(follower);
 
-        assertThat(load.slowest()).isLessThan(Duration.ofSeconds(5));
-        scenario.endAndCheck();
+        assertThat(load.maxLatency()).isLessThan(Duration.ofSeconds(5));
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void theMemberThatReachesAllOthersLeads(TestRun run) throws Exception {
+    void fullyConnectedMemberBecomesLeaderInPartialPartition(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster().network(network).start();
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
-        ClusterNode between = cluster.followers().get(1);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
+        ClusterNode bridge = cluster.followers().get(1);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
 
         network.cutBetween(leader, follower);
-        Waiting.until(between + " leads", between.gateway()::isLeader);
+        Await.until(bridge + " leads", bridge.gateway()::isLeader);
         cluster.awaitAllReady();
-        load.awaitMore(50);
+        load.awaitMorePushes(50);
 
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     /** Simulates a recreated pod: its host name resolves to a new address, and the old address does not respond. */
     @Tag("long")
     @Test
-    void findsAMemberWhoseDnsNameChanged(TestRun run) throws Exception {
+    void reconnectsToMemberWhoseIpAddressChanged(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         Map<String, NodeProcess> nodes = new TreeMap<>();
         for (String host : List.of("host1", "host2", "host3")) {
-            network.join(host);
+            network.addNode(host);
             List<String> command = new ArrayList<>(network.commandPrefix(host));
-            command.addAll(Program.QUORUMGATE.command(run.temporary(host)));
+            command.addAll(Program.QUORUMGATE.command(run.tempDirectory(host)));
             command.addAll(
                     List.of("--cluster.initial-members=host1,host2,host3", "--storage.path=" + run.directory(host)));
-            nodes.put(host, run.process(host, command));
+            nodes.put(host, run.newProcess(host, command));
         }
         network.publishNames();
         for (NodeProcess node : nodes.values()) {
             node.start();
         }
-        nodes.keySet().forEach(host -> whenReady(network, host));
+        nodes.keySet().forEach(host -> awaitReadyGateway(network, host));
 
         for (NodeProcess node : nodes.values()) {
             String host = node.name();
             node.kill();
-            network.move(host);
+            network.changeAddress(host);
             network.publishNames();
             Instant started = Instant.now();
             node.start();
-            Gateway moved = whenReady(network, host);
-            run.note(host + " is ready after "
+            Gateway moved = awaitReadyGateway(network, host);
+            run.logNote(host + " is ready after "
                     + Duration.between(started, Instant.now()).toMillis() + " ms");
             assertThat(moved.push("/job/" + host, "moved 1\n").status()).isEqualTo(200);
         }
 
         for (String host : nodes.keySet()) {
-            assertThat(whenReady(network, host).scrapePushed().text())
+            assertThat(awaitReadyGateway(network, host).scrapePushed().text())
                     .contains("job=\"host1\"} 1\n", "job=\"host2\"} 1\n", "job=\"host3\"} 1\n");
         }
     }
 
-    private static Gateway whenReady(NamespaceNetwork network, String host) {
+    private static Gateway awaitReadyGateway(NamespaceNetwork network, String host) {
         Gateway gateway = new Gateway(network.address(host).httpUri());
-        Waiting.until(host + " is ready", gateway::isReady);
+        Await.until(host + " is ready", gateway::isReady);
         return gateway;
     }
 
-    private static void cut(NamespaceNetwork network, ClusterNode follower) throws Exception {
+    private static void partitionAndHeal(NamespaceNetwork network, ClusterNode follower) throws Exception {
         network.isolate(follower);
-        Instant end = Instant.now().plus(CUT);
-        Waiting.until("the cut has lasted for " + CUT, () -> Instant.now().isAfter(end));
+        Instant end = Instant.now().plus(PARTITION_TIME);
+        Await.until("the cut has lasted for " + PARTITION_TIME, () -> Instant.now().isAfter(end));
         network.heal();
     }
 }

@@ -21,42 +21,42 @@ class RestartAllTest {
     private static final int PUSHES = 150;
 
     @Test
-    void acknowledgedPushesSurviveTheDeathOfAllNodes(TestRun run) throws Exception {
+    void acknowledgedPushesSurviveCrashOfAllNodes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.recklessLoad(cluster.all());
-        load.awaitMore(PUSHES);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startBestEffortLoad(cluster.allNodes());
+        load.awaitMorePushes(PUSHES);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             node.kill();
         }
-        load.end();
+        load.stop();
         cluster.startAll();
         cluster.awaitAllReady();
 
-        scenario.load(cluster.all()).awaitMore(PUSHES / 10);
-        scenario.endAndCheck();
+        scenario.startLoad(cluster.allNodes()).awaitMorePushes(PUSHES / 10);
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void acknowledgedPushesSurviveAStopOfAllNodes(TestRun run) throws Exception {
+    void acknowledgedPushesSurviveShutdownOfAllNodes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.recklessLoad(cluster.all());
-        load.awaitMore(PUSHES);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startBestEffortLoad(cluster.allNodes());
+        load.awaitMorePushes(PUSHES);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             node.process().terminate();
         }
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.process().awaitExit()).as("exit code of %s", node).isZero();
         }
-        load.end();
+        load.stop();
         cluster.startAll();
         cluster.awaitAllReady();
 
-        scenario.load(cluster.all()).awaitMore(PUSHES / 10);
-        scenario.endAndCheck();
+        scenario.startLoad(cluster.allNodes()).awaitMorePushes(PUSHES / 10);
+        scenario.stopAndVerify();
     }
 }

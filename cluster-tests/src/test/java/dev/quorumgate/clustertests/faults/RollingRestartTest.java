@@ -6,7 +6,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -21,29 +21,29 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class RollingRestartTest {
-    private static final int PUSHES_EACH_PHASE = 80;
+    private static final int PUSHES_PER_PHASE = 80;
 
     @Tag("long")
     @Test
     void noPushFailsAndNoScrapeIsStale(TestRun run) throws Exception {
         // No shutdown delay, because draining alone must keep clients away.
         TestCluster cluster = run.cluster().flags("--shutdown.delay=0s").start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        LoadBalancer balancer = LoadBalancer.checking(run, cluster.all());
-        PushLoad load = scenario.load(balancer.gateway());
-        load.awaitMore(PUSHES_EACH_PHASE);
+        Scenario scenario = Scenario.start(run, cluster);
+        LoadBalancer balancer = LoadBalancer.startRoundRobin(run, cluster.allNodes());
+        PushLoad load = scenario.startLoad(balancer.gateway());
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
-        for (ClusterNode node : cluster.all()) {
-            cluster.cli().require("drain", node.name());
-            Waiting.until("the balancer leaves out " + node, () -> !balancer.prefers(node));
+        for (ClusterNode node : cluster.allNodes()) {
+            cluster.cli().runChecked("drain", node.name());
+            Await.until("the balancer leaves out " + node, () -> !balancer.prefers(node));
             assertThat(node.process().stop()).isZero();
-            load.awaitMore(PUSHES_EACH_PHASE);
+            load.awaitMorePushes(PUSHES_PER_PHASE);
             node.start();
-            cluster.cli().require("health", "--wait=60s");
+            cluster.cli().runChecked("health", "--wait=60s");
             TestCluster.awaitReady(node);
-            load.awaitMore(PUSHES_EACH_PHASE);
+            load.awaitMorePushes(PUSHES_PER_PHASE);
         }
 
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 }

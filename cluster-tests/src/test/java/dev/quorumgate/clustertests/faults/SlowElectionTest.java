@@ -10,15 +10,15 @@ import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Goal: members elect a leader although storing a vote takes longer than the election timeout. {@link SickMemberTest} has more cases. */
+/** Goal: members elect a leader although storing a vote takes longer than the election timeout. {@link DegradedMemberTest} has more cases. */
 @ClusterTest
 class SlowElectionTest {
     @Test
-    void electsALeaderOnSlowDisks(TestRun run) throws Exception {
+    void electsLeaderOnSlowDisks(TestRun run) throws Exception {
         FaultyDisks disks = FaultyDisks.create(run);
-        TestCluster cluster = disks.under(run.cluster()).start();
+        TestCluster cluster = disks.installIn(run.cluster()).start();
         ClusterNode leader = cluster.leader();
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             disks.slowDown(node, Duration.ofMillis(600));
         }
 

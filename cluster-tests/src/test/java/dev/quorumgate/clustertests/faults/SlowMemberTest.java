@@ -6,7 +6,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SlowDisk;
 import dev.quorumgate.clustertests.harness.machine.SlowLinks;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -27,12 +27,12 @@ class SlowMemberTest {
 
     /** Uses a healthy follower as the CPU baseline, because both followers do the same work in the same period. */
     @Test
-    void aFollowerWithASlowDiskStaysReadyAndDelaysNobody(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
+    void followerWithSlowDiskStaysReadyWithoutExcessCpu(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
 
         ClusterNode slow = cluster.node("n3");
         if (cluster.leader().equals(slow)) {
-            cluster.cli().require("leader", "transfer", "n1");
+            cluster.cli().runChecked("leader", "transfer", "n1");
         }
         ClusterNode leader = cluster.leader();
         ClusterNode healthy = cluster.followers().stream()
@@ -51,18 +51,18 @@ class SlowMemberTest {
             ready.add(healthy.gateway().isReady());
         }
 
-        Duration slowBefore = cpu(slow);
-        Duration healthyBefore = cpu(healthy);
+        Duration slowBefore = cpuTime(slow);
+        Duration healthyBefore = cpuTime(healthy);
         push(leader, MEASURED_PUSHES);
         TestCluster.awaitReady(slow);
-        Duration slowTook = cpu(slow).minus(slowBefore);
-        Duration healthyTook = cpu(healthy).minus(healthyBefore);
+        Duration slowCpu = cpuTime(slow).minus(slowBefore);
+        Duration healthyCpu = cpuTime(healthy).minus(healthyBefore);
 
-        run.note("CPU of the slow one: %d ms, of the healthy one: %d ms"
-                .formatted(slowTook.toMillis(), healthyTook.toMillis()));
+        run.logNote("CPU of the slow one: %d ms, of the healthy one: %d ms"
+                .formatted(slowCpu.toMillis(), healthyCpu.toMillis()));
         assertThat(ready).doesNotContain(false);
-        assertThat(slowTook).isLessThan(healthyTook.multipliedBy(2));
-        Waiting.until(
+        assertThat(slowCpu).isLessThan(healthyCpu.multipliedBy(2));
+        Await.until(
                 "an alarm names the slow disk",
                 () -> cluster.cli().run("alarm", "list").out().matches("(?s).*n3\\s+SLOW_DISK.*"));
     }
@@ -71,15 +71,15 @@ class SlowMemberTest {
     void pushesAndScrapesSucceedOnSlowLinks(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .network(SlowLinks.create(run, Duration.ofMillis(300)))
-                .flags(TestCluster.NO_ELECTION) // votes must arrive within the election timeout
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT) // votes must arrive within the election timeout
                 .start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
 
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
 
-        scenario.endAndCheck();
-        assertThat(scenario.watch().unavailable()).isZero();
+        scenario.stopAndVerify();
+        assertThat(scenario.scrapeMonitor().unavailableCount()).isZero();
     }
 
     private static void push(ClusterNode node, int count) throws Exception {
@@ -88,7 +88,7 @@ class SlowMemberTest {
         }
     }
 
-    private static Duration cpu(ClusterNode node) {
+    private static Duration cpuTime(ClusterNode node) {
         return ProcessHandle.of(node.process().pid())
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow();

@@ -35,36 +35,36 @@ class StaleReadTest {
     /** The round limit for nodes without the read barrier. Their tests stop at the first stale read. */
     private static final int ROUNDS_MAX = 20;
 
-    private static final int SCRAPERS_EACH = 2;
-    private static final int SCRAPES_AT_ONCE = 40;
-    private static final int PUSHES_MEANWHILE = 20;
+    private static final int SCRAPERS_PER_NODE = 2;
+    private static final int CONCURRENT_SCRAPES = 40;
+    private static final int PUSHES_DURING_FAULT = 20;
     /** Ratis serves a repeated read at the same log index without contacting other members. */
-    private static final int SCRAPES_BEFORE_THE_FAULT = 5;
+    private static final int SCRAPES_BEFORE_FAULT = 5;
 
-    private static final String SHORT_SCRAPES = "--scrape.timeout=1s";
+    private static final String SHORT_SCRAPE_TIMEOUT = "--scrape.timeout=1s";
 
     /** A fault that is injected into the leader. */
     private interface Fault {
-        void begin(ClusterNode leader) throws Exception;
+        void inject(ClusterNode leader) throws Exception;
 
-        void end(ClusterNode leader) throws Exception;
+        void heal(ClusterNode leader) throws Exception;
     }
 
     @Test
     void noScrapeOfAnIsolatedLeaderIsStale(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster =
-                run.cluster().network(network).flags(SHORT_SCRAPES).start();
+                run.cluster().network(network).flags(SHORT_SCRAPE_TIMEOUT).start();
 
-        play(ROUNDS, run, cluster, cutOff(network));
+        runRounds(ROUNDS, run, cluster, partitionFault(network));
     }
 
     @Tag("long")
     @Test
     void noScrapeOfAFrozenLeaderIsStale(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(SHORT_SCRAPES).start();
+        TestCluster cluster = run.cluster().flags(SHORT_SCRAPE_TIMEOUT).start();
 
-        play(ROUNDS, run, cluster, frozen());
+        runRounds(ROUNDS, run, cluster, freezeFault());
     }
 
     @Tag("long")
@@ -73,18 +73,18 @@ class StaleReadTest {
     void noScrapeOfAnIsolatedLeaderIsStaleInManyRounds(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster =
-                run.cluster().network(network).flags(SHORT_SCRAPES).start();
+                run.cluster().network(network).flags(SHORT_SCRAPE_TIMEOUT).start();
 
-        play(ROUNDS_LONG, run, cluster, cutOff(network));
+        runRounds(ROUNDS_LONG, run, cluster, partitionFault(network));
     }
 
     @Tag("long")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     @Test
     void noScrapeOfAFrozenLeaderIsStaleInManyRounds(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(SHORT_SCRAPES).start();
+        TestCluster cluster = run.cluster().flags(SHORT_SCRAPE_TIMEOUT).start();
 
-        play(ROUNDS_LONG, run, cluster, frozen());
+        runRounds(ROUNDS_LONG, run, cluster, freezeFault());
     }
 
     @Tag("long")
@@ -93,10 +93,10 @@ class StaleReadTest {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster()
                 .network(network)
-                .program(Program.ofTests(RatisOnlyNode.class))
+                .program(Program.ofMainClass(RatisOnlyNode.class))
                 .start();
 
-        playUntilStale(run, cluster, cutOff(network));
+        runUntilStaleRead(run, cluster, partitionFault(network));
     }
 
     /**
@@ -107,84 +107,84 @@ class StaleReadTest {
     @Test
     void findsStaleReadsOfAFrozenLeaderWithRatisAlone(TestRun run) throws Exception {
         TestCluster cluster =
-                run.cluster().program(Program.ofTests(RatisOnlyNode.class)).start();
+                run.cluster().program(Program.ofMainClass(RatisOnlyNode.class)).start();
 
-        playUntilStale(run, cluster, frozen());
+        runUntilStaleRead(run, cluster, freezeFault());
     }
 
-    private static Fault cutOff(NamespaceNetwork network) {
+    private static Fault partitionFault(NamespaceNetwork network) {
         return new Fault() {
             @Override
-            public void begin(ClusterNode leader) throws Exception {
+            public void inject(ClusterNode leader) throws Exception {
                 network.isolate(leader);
             }
 
             @Override
-            public void end(ClusterNode leader) throws Exception {
+            public void heal(ClusterNode leader) throws Exception {
                 network.heal();
             }
         };
     }
 
-    private static Fault frozen() {
+    private static Fault freezeFault() {
         return new Fault() {
             @Override
-            public void begin(ClusterNode leader) throws Exception {
+            public void inject(ClusterNode leader) throws Exception {
                 leader.process().pause();
             }
 
             @Override
-            public void end(ClusterNode leader) throws Exception {
+            public void heal(ClusterNode leader) throws Exception {
                 leader.process().resume();
             }
         };
     }
 
-    private static void play(int rounds, TestRun run, TestCluster cluster, Fault fault) throws Exception {
-        Scenario scenario = Scenario.begin(run, cluster, SCRAPERS_EACH);
-        PushLoad load = scenario.load(cluster.all());
+    private static void runRounds(int rounds, TestRun run, TestCluster cluster, Fault fault) throws Exception {
+        Scenario scenario = Scenario.start(run, cluster, SCRAPERS_PER_NODE);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
 
         for (int i = 0; i < rounds; i++) {
-            playOne(scenario, load, cluster, fault);
+            runRound(scenario, load, cluster, fault);
             cluster.awaitAllReady();
         }
 
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
-    private static void playUntilStale(TestRun run, TestCluster cluster, Fault fault) throws Exception {
-        Scenario scenario = Scenario.begin(run, cluster, SCRAPERS_EACH);
-        PushLoad load = scenario.load(cluster.all());
+    private static void runUntilStaleRead(TestRun run, TestCluster cluster, Fault fault) throws Exception {
+        Scenario scenario = Scenario.start(run, cluster, SCRAPERS_PER_NODE);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
 
         int rounds = 1;
-        playOne(scenario, load, cluster, fault);
-        while (rounds < ROUNDS_MAX && scenario.history().wrongScrapes() == 0) {
+        runRound(scenario, load, cluster, fault);
+        while (rounds < ROUNDS_MAX && scenario.history().invalidScrapeCount() == 0) {
             cluster.awaitAllReady();
-            playOne(scenario, load, cluster, fault);
+            runRound(scenario, load, cluster, fault);
             rounds++;
         }
 
-        scenario.end();
-        run.note("Ratis alone: %d of %d scrapes were stale after %d rounds"
-                .formatted(scenario.history().wrongScrapes(), scenario.history().scrapes(), rounds));
-        scenario.history().firstWrongs().forEach(run::note);
-        assertThat(scenario.history().wrongScrapes()).as("stale reads found").isPositive();
+        scenario.stop();
+        run.logNote("Ratis alone: %d of %d scrapes were stale after %d rounds"
+                .formatted(scenario.history().invalidScrapeCount(), scenario.history().scrapeCount(), rounds));
+        scenario.history().firstViolations().forEach(run::logNote);
+        assertThat(scenario.history().invalidScrapeCount()).as("stale reads found").isPositive();
     }
 
-    private static void playOne(Scenario scenario, PushLoad load, TestCluster cluster, Fault fault) throws Exception {
+    private static void runRound(Scenario scenario, PushLoad load, TestCluster cluster, Fault fault) throws Exception {
         ClusterNode leader = cluster.leader();
-        load.sendTo(cluster.except(leader));
+        load.setTargets(cluster.nodesExcept(leader));
         load.pause();
-        scenario.watch().awaitMore(leader, SCRAPES_BEFORE_THE_FAULT);
+        scenario.scrapeMonitor().awaitMoreScrapes(leader, SCRAPES_BEFORE_FAULT);
 
-        fault.begin(leader);
+        fault.inject(leader);
         // Push directly to the new leader. The other node would try the old leader first, which would give the old
         // leader time to notice that it is deposed.
-        load.resumeTo(List.of(TestCluster.leaderAmong(cluster.except(leader))));
-        load.awaitMore(1);
-        CompletableFuture<Void> scrapes = scenario.watch().burst(leader, SCRAPES_AT_ONCE);
-        load.awaitMore(PUSHES_MEANWHILE);
-        fault.end(leader);
+        load.resumeWithTargets(List.of(TestCluster.leaderAmong(cluster.nodesExcept(leader))));
+        load.awaitMorePushes(1);
+        CompletableFuture<Void> scrapes = scenario.scrapeMonitor().sendBurst(leader, CONCURRENT_SCRAPES);
+        load.awaitMorePushes(PUSHES_DURING_FAULT);
+        fault.heal(leader);
         scrapes.join();
     }
 }

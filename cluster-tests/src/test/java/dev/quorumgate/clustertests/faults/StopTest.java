@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @ClusterTest
 @Isolated("a node must start within the shutdown delay of another")
 class StopTest {
-    private static final int PUSHES_EACH_PHASE = 60;
+    private static final int PUSHES_PER_PHASE = 60;
     private static final String HEAD = """
             PUT /metrics/job/slow HTTP/1.1\r
             Host: x\r
@@ -44,41 +44,41 @@ class StopTest {
 
     @Test
     @Tag("long")
-    void theLeaderTransfersLeadershipBeforeStopping(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
+    void leaderTransfersLeadershipBeforeStopping(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode leader = cluster.leader();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.except(leader));
-        load.awaitMore(PUSHES_EACH_PHASE);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.nodesExcept(leader));
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         int exitCode = leader.process().stop();
-        run.note("stopped in %d ms".formatted((System.nanoTime() - begun) / 1_000_000));
-        load.awaitMore(PUSHES_EACH_PHASE);
+        run.logNote("stopped in %d ms".formatted((System.nanoTime() - startNanos) / 1_000_000));
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
         assertThat(exitCode).isZero();
-        assertThat(leader.log().linesOfThisLife())
+        assertThat(leader.log().linesSinceStartup())
                 .anyMatch(line -> line.matches(".*transferred leadership to n\\d.*"))
                 .last()
                 .asString()
                 .contains("msg=stopped");
         leader.start();
         TestCluster.awaitReady(leader);
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     @Test
-    void aStoppingNodeServesUntilLoadBalancersSwitch(TestRun run) throws Exception {
+    void nodeIsUnreadyButServesDuringShutdownDelay(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
-                .flags("--shutdown.delay=5s", TestCluster.NO_ELECTION)
+                .flags("--shutdown.delay=5s", TestCluster.LONG_ELECTION_TIMEOUT)
                 .start();
         ClusterNode leader = cluster.leader();
         Gateway gateway = leader.gateway();
 
         long pid = leader.process().pid();
         leader.process().terminate();
-        Waiting.until("it says that it is not ready", () -> !gateway.isReady());
-        NodeProcess successor = run.process("successor", leader.process().command());
+        Await.until("it says that it is not ready", () -> !gateway.isReady());
+        NodeProcess successor = run.newProcess("successor", leader.process().command());
         successor.start();
         Response ready = gateway.send("GET", "/-/ready", "");
         Response push = gateway.push("/job/late", "m 1\n");
@@ -90,34 +90,34 @@ class StopTest {
         assertThat(scrape.status()).isEqualTo(200);
         assertThat(scrape.text()).contains("m{instance=\"\",job=\"late\"} 1\n");
         assertThat(leader.process().awaitExit()).isZero();
-        assertThat(leader.log().linesOfThisLife())
+        assertThat(leader.log().linesSinceStartup())
                 .anyMatch(line -> line.matches(".*transferring leadership.* to=n\\d result=done.*"));
         assertThat(successor.log().lines()).anyMatch(line -> line.contains("waiting for process " + pid + " to stop"));
-        Waiting.until("the successor is ready", gateway::isReady);
+        Await.until("the successor is ready", gateway::isReady);
     }
 
     @Test
     @Tag("long")
-    void noPushFailsThroughALoadBalancerWhileAllNodesAreRestartedInTurn(TestRun run) throws Exception {
+    void noPushFailsThroughLoadBalancerDuringRollingRestart(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--shutdown.delay=3s").start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(LoadBalancer.checking(run, cluster.all()).gateway());
-        load.awaitMore(PUSHES_EACH_PHASE);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
+        load.awaitMorePushes(PUSHES_PER_PHASE);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.process().stop()).isZero();
-            load.awaitMore(PUSHES_EACH_PHASE);
+            load.awaitMorePushes(PUSHES_PER_PHASE);
             node.start();
             TestCluster.awaitReady(node);
-            load.awaitMore(PUSHES_EACH_PHASE);
+            load.awaitMorePushes(PUSHES_PER_PHASE);
         }
 
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void quittingOverHttpFinishesRequests(TestRun run) throws Exception {
+    void quitEndpointCompletesInFlightRequests(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().nodes(1).flags("--web.enable-lifecycle").start();
         ClusterNode node = cluster.leader();
@@ -126,18 +126,18 @@ class StopTest {
             OutputStream out = slow.getOutputStream();
             out.write(HEAD.getBytes(US_ASCII));
             // After 100 Continue, the node is handling the request.
-            String taken = new String(slow.getInputStream().readNBytes(CONTINUE.length()), US_ASCII);
-            assertThat(taken).isEqualTo(CONTINUE);
+            String interimResponse = new String(slow.getInputStream().readNBytes(CONTINUE.length()), US_ASCII);
+            assertThat(interimResponse).isEqualTo(CONTINUE);
             out.write("m ".getBytes(US_ASCII));
 
             Response response = node.gateway().send("POST", "/-/quit", "");
-            node.log().awaitSaying("received termination request via web service, exiting gracefully...");
+            node.log().awaitMessage("received termination request via web service, exiting gracefully...");
             out.write("1\n".getBytes(US_ASCII));
-            String underWay = new String(slow.getInputStream().readAllBytes(), US_ASCII);
+            String pushResponse = new String(slow.getInputStream().readAllBytes(), US_ASCII);
 
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.text()).isEqualTo("Requesting termination... Goodbye!");
-            assertThat(underWay).startsWith("HTTP/1.1 200 ");
+            assertThat(pushResponse).startsWith("HTTP/1.1 200 ");
         }
         assertThat(node.process().awaitExit()).isZero();
         node.start();

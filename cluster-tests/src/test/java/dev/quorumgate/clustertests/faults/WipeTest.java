@@ -23,32 +23,32 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class WipeTest {
     private static final int ROUNDS = 4;
-    private static final int PUSHES_EACH_ROUND = 25;
+    private static final int PUSHES_PER_ROUND = 25;
 
     @Tag("long")
     @Test
-    void wipesEverythingOnEveryNodeInOneStep(TestRun run) throws Exception {
+    void wipeIsAtomicOnAllNodes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--web.enable-admin-api").start();
-        List<ClusterNode> nodes = cluster.all();
+        List<ClusterNode> nodes = cluster.allNodes();
         int pushed = 0;
         int scrapes = 0;
 
         for (int round = 0; round < ROUNDS; round++) {
             CompletableFuture<Void> wipe = new CompletableFuture<>();
-            for (int i = 0; i < PUSHES_EACH_ROUND; i++) {
+            for (int i = 0; i < PUSHES_PER_ROUND; i++) {
                 pushed++;
                 ClusterNode target = nodes.get(pushed % nodes.size());
                 assertThat(target.gateway().push("/job/j/n/" + pushed, "m 1\n").status())
                         .isEqualTo(200);
-                if (i == PUSHES_EACH_ROUND / 2) {
-                    wipe = wipeBy(nodes.get(round % nodes.size()));
+                if (i == PUSHES_PER_ROUND / 2) {
+                    wipe = wipeAsync(nodes.get(round % nodes.size()));
                 }
                 List<CompletableFuture<Response>> responses = nodes.stream()
                         .map(node -> node.gateway().scrapePushedAsync())
                         .toList();
                 for (CompletableFuture<Response> response : responses) {
-                    List<Integer> shown = numbersIn(response.join());
-                    assertWithoutHole(shown, pushed);
+                    List<Integer> numbers = parseGroupNumbers(response.join());
+                    assertConsecutive(numbers, pushed);
                     scrapes++;
                 }
             }
@@ -62,18 +62,18 @@ class WipeTest {
                     .isEqualTo(202);
 
             for (ClusterNode node : nodes) {
-                assertThat(numbersIn(node.gateway().scrapePushed()))
+                assertThat(parseGroupNumbers(node.gateway().scrapePushed()))
                         .as("after a wipe when %d were pushed", before)
                         .isEmpty();
             }
         }
 
-        run.note("%d pushes, %d wipes, %d scrapes judged".formatted(pushed, 2 * ROUNDS, scrapes));
+        run.logNote("%d pushes, %d wipes, %d scrapes judged".formatted(pushed, 2 * ROUNDS, scrapes));
         cluster.awaitEqualStates();
     }
 
     /** Sends a wipe from a new thread, because the common pool may have only one thread on two cores. */
-    private static CompletableFuture<Void> wipeBy(ClusterNode node) {
+    private static CompletableFuture<Void> wipeAsync(ClusterNode node) {
         return CompletableFuture.runAsync(
                 () -> {
                     try {
@@ -89,13 +89,13 @@ class WipeTest {
     }
 
     /** Asserts that the group numbers are consecutive and end with {@code last}. A wipe may have removed any prefix. */
-    private static void assertWithoutHole(List<Integer> shown, int last) {
-        for (int i = 0; i < shown.size(); i++) {
-            assertThat(shown.get(i)).as("%s of %d", shown, last).isEqualTo(last - shown.size() + 1 + i);
+    private static void assertConsecutive(List<Integer> numbers, int last) {
+        for (int i = 0; i < numbers.size(); i++) {
+            assertThat(numbers.get(i)).as("%s of %d", numbers, last).isEqualTo(last - numbers.size() + 1 + i);
         }
     }
 
-    private static List<Integer> numbersIn(Response scrape) {
+    private static List<Integer> parseGroupNumbers(Response scrape) {
         assertThat(scrape.status()).isEqualTo(200);
         List<Integer> numbers = new ArrayList<>();
         scrape.text()

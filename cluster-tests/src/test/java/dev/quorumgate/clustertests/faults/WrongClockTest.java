@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.PreloadedLibrary;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,38 +28,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 @ClusterTest
 class WrongClockTest {
-    private static final String COUNT = "# TYPE runs_total counter\nruns_total 1\n";
+    private static final String COUNTER_BODY = "# TYPE runs_total counter\nruns_total 1\n";
 
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
-    void aRewoundBackupRestoresTheTime(int size, TestRun run) throws Exception {
+    void restoringRewoundBackupCorrectsClusterTime(int size, TestRun run) throws Exception {
         Path library = PreloadedLibrary.compile(run, "wrong-clock");
         Path ahead = library.resolveSibling("ahead");
         TestCluster.Builder builder = run.cluster().nodes(size);
         for (int i = 1; i <= size; i++) {
-            builder.prefixOf("n" + i, List.of("env", "LD_PRELOAD=" + library, "CLOCK_AHEAD=" + ahead));
+            builder.commandPrefix("n" + i, List.of("env", "LD_PRELOAD=" + library, "CLOCK_AHEAD=" + ahead));
         }
         TestCluster cluster = builder.start();
         Gateway gateway = cluster.leader().gateway();
         cluster.cli().applyRules("rules: [{match: '{job=\"sums\"}', aggregate: true, expire_after: 1h}]");
         Files.createFile(ahead);
-        assertThat(gateway.push("/job/sums", COUNT).status()).isEqualTo(200);
+        assertThat(gateway.push("/job/sums", COUNTER_BODY).status()).isEqualTo(200);
         Files.delete(ahead);
         assertThat(gateway.get("/ping/job/backup/0?expected_every=1m&grace=1s").status())
                 .isEqualTo(200);
 
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "doctor names the time",
                 () -> assertThat(cluster.cli().run("doctor", "-o", "json").out())
                         .contains("CLOCK_SKEW: cluster time is 29d23h"));
         String saved = library.resolveSibling("saved.qgb").toString();
         Path rewound = library.resolveSibling("rewound.qgb");
-        cluster.cli().require("backup", "save", saved);
+        cluster.cli().runChecked("backup", "save", saved);
         assertThat(cluster.cli()
-                        .require("backup", "restore", saved, "--dry-run", "--storage.path=" + saved + ".data")
+                        .runChecked("backup", "restore", saved, "--dry-run", "--storage.path=" + saved + ".data")
                         .err())
                 .contains("backup rewind");
-        cluster.cli().require("backup", "rewind", saved, rewound.toString());
+        cluster.cli().runChecked("backup", "rewind", saved, rewound.toString());
         assertThat(cluster.cli()
                         .run("backup", "rewind", rewound.toString(), saved)
                         .err())
@@ -68,23 +68,23 @@ class WrongClockTest {
                         .run("backup", "rewind", rewound.toString(), saved + "2")
                         .err())
                 .contains("nothing to rewind");
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             node.kill();
-            Directories.empty(node.storage());
+            Directories.deleteContents(node.storage());
             cluster.restore(node, rewound);
         }
         cluster.startAll();
         cluster.awaitAllReady();
 
-        assertThat(gateway.push("/job/sums", COUNT).status()).isEqualTo(200);
-        Exposition shown = Exposition.parse(cluster.awaitEqualStates().text());
-        assertThat(shown.value("runs_total{instance=\"\",job=\"sums\"}")).isEqualTo(2);
-        assertThat(shown.samples().values())
+        assertThat(gateway.push("/job/sums", COUNTER_BODY).status()).isEqualTo(200);
+        Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
+        assertThat(scrape.value("runs_total{instance=\"\",job=\"sums\"}")).isEqualTo(2);
+        assertThat(scrape.samples().values())
                 .allMatch(value -> value < Instant.now().getEpochSecond() + 1);
         Awaitility.await("the silent job is overdue")
                 .atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> gateway.get("/api/v2/jobs?job=backup").text().contains("\"state\":\"overdue\""));
-        cluster.cli().require("health");
+        cluster.cli().runChecked("health");
     }
 }

@@ -26,7 +26,7 @@ class EmptyKeyLabelTest {
     private double acknowledged = 1;
 
     @Test
-    void theMembersAgreeAndKeepRunning(TestRun run) throws Exception {
+    void totalWithEmptyGroupingLabelIsConsistentAcrossRestarts(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         Gateway gateway = cluster.node("n1").gateway();
         assertThat(gateway.pushAdd("/job/b/instance/", "x 1\n").status()).isEqualTo(200);
@@ -34,20 +34,20 @@ class EmptyKeyLabelTest {
 
         assertThat(gateway.pushAdd("/job/b/instance/h1", "runs_total 1\n").status())
                 .isEqualTo(200);
-        pushTheSameSeries(cluster);
+        pushOverlappingSeries(cluster);
         assertThat(gateway.pushAdd("/job/b/env/test", "z 1\n").status()).isEqualTo(200);
         assertTotal(cluster);
 
         restart(cluster, cluster.followers().subList(0, 1));
-        pushTheSameSeries(cluster);
+        pushOverlappingSeries(cluster);
 
-        restart(cluster, cluster.all());
+        restart(cluster, cluster.allNodes());
         assertThat(gateway.delete("/job/b/env/test").status()).isEqualTo(202);
-        pushTheSameSeries(cluster);
-        assertThat(cluster.running()).hasSize(3);
+        pushOverlappingSeries(cluster);
+        assertThat(cluster.runningNodes()).hasSize(3);
     }
 
-    private void pushTheSameSeries(TestCluster cluster) throws Exception {
+    private void pushOverlappingSeries(TestCluster cluster) throws Exception {
         Response response = cluster.node("n1").gateway().pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
         assertThat(response.status()).as("%s", response).isIn(200, 400);
         acknowledged += response.status() == 200 ? 5 : 0;

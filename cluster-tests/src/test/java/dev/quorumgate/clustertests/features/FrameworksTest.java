@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class FrameworksTest {
     private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A node configured with a recipe's rules, and the recipe's framework settings file. */
     private record Recipe(Gateway node, Path settings) {
@@ -54,20 +54,20 @@ class FrameworksTest {
         }
 
         NodeProcess startFlink(TestRun run) throws Exception {
-            NodeProcess flink = run.process(
-                    "flink", ClientTools.framework("flink", "Flink", String.valueOf(settings.getParent()), "4"));
+            NodeProcess flink = run.newProcess(
+                    "flink", ClientTools.frameworkCommand("flink", "Flink", String.valueOf(settings.getParent()), "4"));
             flink.start();
             return flink;
         }
 
         void runSpring(boolean fails) throws Exception {
-            Shell.Result result = Shell.run(ClientTools.framework(
+            Shell.Result result = Shell.run(ClientTools.frameworkCommand(
                     "spring", "SpringBatch", "--spring.config.location=" + settings, "--fail=" + fails));
             assertThat(result.succeeded()).as(result.output()).isEqualTo(!fails);
         }
 
         /** Returns the sum of all series of a metric. */
-        double sum(String name) throws Exception {
+        double sumSeries(String name) throws Exception {
             return node.scrapePushed()
                     .text()
                     .lines()
@@ -76,7 +76,7 @@ class FrameworksTest {
                     .sum();
         }
 
-        JsonObject onlyJob() throws Exception {
+        JsonObject fetchOnlyJob() throws Exception {
             JsonArray jobs = JsonParser.parseString(node.get("/api/v2/jobs").text())
                     .getAsJsonObject()
                     .getAsJsonArray("jobs");
@@ -84,31 +84,31 @@ class FrameworksTest {
             return jobs.get(0).getAsJsonObject();
         }
 
-        void assertState(String state) throws Exception {
-            JsonObject job = onlyJob();
+        void assertJobState(String state) throws Exception {
+            JsonObject job = fetchOnlyJob();
             assertThat(job.get("state").getAsString()).as("%s", job).isEqualTo(state);
             assertThat(job.getAsJsonArray("warnings")).isEmpty();
         }
 
-        void await(String what, Callable<Boolean> condition) {
-            Awaitility.await(what)
-                    .atMost(PATIENCE)
+        void await(String description, Callable<Boolean> condition) {
+            Awaitility.await(description)
+                    .atMost(TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .until(condition);
         }
     }
 
     @Test
-    void theGroupOfAKilledFlinkProcessExpires(TestRun run) throws Exception {
+    void groupOfKilledFlinkProcessExpires(TestRun run) throws Exception {
         Recipe recipe = Recipe.start(run, "Flink with the Pushgateway reporter", "config.yaml");
         NodeProcess flink = recipe.startFlink(run);
 
-        recipe.await("all rows are counted", () -> recipe.sum("flink_taskmanager_job_task_operator_rows") == 1000);
-        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_count"))
+        recipe.await("all rows are counted", () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows") == 1000);
+        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_count"))
                 .isEqualTo(1000);
         flink.kill();
 
-        recipe.await("the group has expired", () -> recipe.sum("push_time_seconds") == 0);
+        recipe.await("the group has expired", () -> recipe.sumSeries("push_time_seconds") == 0);
         assertThat(recipe.node.get("/api/v2/jobs").text())
                 .doesNotContain("\"state\":\"overdue\"", "\"state\":\"failing\"");
     }
@@ -119,31 +119,31 @@ class FrameworksTest {
         recipe.startFlink(run);
 
         recipe.await(
-                "all rows are counted", () -> recipe.sum("flink_taskmanager_job_task_operator_rows_total") >= 1000);
-        double counted = recipe.sum("push_time_seconds");
-        recipe.await("Flink has exported twice more", () -> recipe.sum("push_time_seconds") > counted + 15);
+                "all rows are counted", () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total") >= 1000);
+        double lastPushTime = recipe.sumSeries("push_time_seconds");
+        recipe.await("Flink has exported twice more", () -> recipe.sumSeries("push_time_seconds") > lastPushTime + 15);
 
-        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rows_total")).isEqualTo(1000);
-        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_count"))
+        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total")).isEqualTo(1000);
+        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_count"))
                 .isEqualTo(1000);
-        assertThat(recipe.sum("flink_taskmanager_job_task_operator_rowSize_sum"))
+        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_sum"))
                 .isEqualTo(8000);
-        assertThat(recipe.onlyJob().getAsJsonArray("warnings")).isEmpty();
-        assertThat(recipe.onlyJob().getAsJsonArray("runs")).hasSize(1);
+        assertThat(recipe.fetchOnlyJob().getAsJsonArray("warnings")).isEmpty();
+        assertThat(recipe.fetchOnlyJob().getAsJsonArray("runs")).hasSize(1);
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"the Pushgateway reporter, 1000", "OTLP, 3000"})
-    void springBatchShowsItsRowsAndItsLastResult(String way, int rows, TestRun run) throws Exception {
-        Recipe recipe = Recipe.start(run, "Spring Batch with " + way, "application.yml");
+    void springBatchReportsRowCountAndLastRunResult(String exporter, int rows, TestRun run) throws Exception {
+        Recipe recipe = Recipe.start(run, "Spring Batch with " + exporter, "application.yml");
 
         recipe.runSpring(false);
-        recipe.assertState("ok");
+        recipe.assertJobState("ok");
         recipe.runSpring(true);
-        recipe.assertState("failing");
+        recipe.assertJobState("failing");
         recipe.runSpring(false);
-        recipe.assertState("ok");
+        recipe.assertJobState("ok");
 
-        assertThat(recipe.sum("rows_total")).isEqualTo(rows);
+        assertThat(recipe.sumSeries("rows_total")).isEqualTo(rows);
     }
 }

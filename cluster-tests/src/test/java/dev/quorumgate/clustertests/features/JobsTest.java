@@ -11,7 +11,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class JobsTest {
     @Test
-    void jobsAndTheTrashOutliveTheLeader(TestRun run) throws Exception {
+    void jobsAndTrashSurviveLeaderCrash(TestRun run) throws Exception {
         TestCluster cluster = SampleJobs.start(run, run.cluster().flags("--web.enable-admin-api"), 300);
         ClusterNode leader = cluster.leader();
         Gateway follower = cluster.followers().get(0).gateway();
@@ -34,15 +34,15 @@ class JobsTest {
                         .status())
                 .isEqualTo(200);
         String scrape = follower.scrapePushed().text();
-        JsonElement jobs = jobs(follower);
-        assertThat(cluster.cli().require("job", "list").out())
+        JsonElement jobs = fetchJobs(follower);
+        assertThat(cluster.cli().runChecked("job", "list").out())
                 .containsPattern(
                         "backup +failing +2 .*\ninvoices +overdue +1 .* 1d 0h .*\ncleanup +ok .*\nfleet-0 +new +300 .*too few runs");
         assertThat(cluster.cli()
-                        .require("group", "get", "--job=backup", "-g", "instance=db-2")
+                        .runChecked("group", "get", "--job=backup", "-g", "instance=db-2")
                         .err())
                 .contains("this group is failing: ");
-        assertThat(cluster.cli().require("job", "refused").out()).contains("backup_bytes 1,5");
+        assertThat(cluster.cli().runChecked("job", "refused").out()).contains("backup_bytes 1,5");
 
         assertThat(follower.send("PUT", "/api/v1/admin/wipe", "").status()).isEqualTo(202);
         assertThat(follower.scrapePushed().text()).isEmpty();
@@ -50,38 +50,38 @@ class JobsTest {
         leader.start();
         cluster.awaitAllReady();
         assertThat(cluster.cli()
-                        .require("group", "restore", "--since=10m", "--timeout=30s")
+                        .runChecked("group", "restore", "--since=10m", "--timeout=30s")
                         .out())
                 .containsPattern("restored +304");
 
         assertThat(cluster.awaitEqualStates().text()).isEqualTo(scrape).doesNotContain("quorumgate_");
-        for (ClusterNode node : cluster.all()) {
-            Waiting.untilAsserted(
+        for (ClusterNode node : cluster.allNodes()) {
+            Await.untilAsserted(
                     "the same jobs on " + node,
-                    () -> assertThat(jobs(node.gateway())).isEqualTo(jobs));
+                    () -> assertThat(fetchJobs(node.gateway())).isEqualTo(jobs));
         }
     }
 
     @Tag("long")
     @Test
-    void anOperatorUndoesOneDeletionAfterARestartFromASnapshot(TestRun run) throws Exception {
+    void undoesSingleDeletionAfterRestartFromSnapshot(TestRun run) throws Exception {
         TestCluster cluster = SampleJobs.start(run, run.cluster().nodes(1), 0);
         ClusterNode node = cluster.leader();
         Cli cli = cluster.cli();
-        cli.require("group", "delete", "--match={job=\"backup\"}", "--expect=2");
-        cli.require("group", "delete", "--match={job=\"invoices\"}");
-        cli.require("snapshot", "create");
+        cli.runChecked("group", "delete", "--match={job=\"backup\"}", "--expect=2");
+        cli.runChecked("group", "delete", "--match={job=\"invoices\"}");
+        cli.runChecked("snapshot", "create");
         node.kill();
         node.start();
         cluster.awaitAllReady();
-        JsonObject first = cli.require("group", "restore", "--dry-run", "-o", "json")
+        JsonObject first = cli.runChecked("group", "restore", "--dry-run", "-o", "json")
                 .json()
                 .getAsJsonArray("deletions")
                 .get(1)
                 .getAsJsonObject();
 
         assertThat(cli.run("group", "restore").exitCode()).isEqualTo(2);
-        cli.require("group", "restore", "--deletion=" + first.get("id"));
+        cli.runChecked("group", "restore", "--deletion=" + first.get("id"));
 
         assertThat(node.gateway().scrapePushed().text())
                 .contains("backup_bytes")
@@ -93,11 +93,11 @@ class JobsTest {
 
     @Tag("long")
     @Test
-    void aTrashWithoutRoomKeepsNothing(TestRun run) throws Exception {
+    void deletionsCannotBeUndoneIfTrashSizeIsZero(TestRun run) throws Exception {
         TestCluster cluster = SampleJobs.start(run, run.cluster().nodes(1).flags("--storage.trash-size=0"), 0);
 
         assertThat(cluster.cli()
-                        .require(
+                        .runChecked(
                                 "group",
                                 "delete-series",
                                 "--job=backup",
@@ -109,7 +109,7 @@ class JobsTest {
                 .contains("cannot be undone");
 
         assertThat(cluster.cli()
-                        .require("group", "delete", "--match={job=\"invoices\"}")
+                        .runChecked("group", "delete", "--match={job=\"invoices\"}")
                         .err())
                 .contains("1 of the deleted groups cannot be restored");
         assertThat(cluster.leader()
@@ -123,22 +123,22 @@ class JobsTest {
 
     @Tag("long")
     @Test
-    void prometheusSeesAnOverdueJobUntilItPushes(TestRun run) throws Exception {
+    void prometheusSeesJobAsOverdueUntilNextPush(TestRun run) throws Exception {
         ClusterNode node = SampleJobs.start(run, run.cluster().nodes(1), 0).leader();
         Prometheus prometheus = Prometheus.start(run, node.address().http(), "node");
-        prometheus.awaitGoodScrapes();
+        prometheus.awaitAllTargetsUp();
 
         assertThat(prometheus.query("quorumgate_job_overdue_seconds > 4 * 3600 < 5 * 3600"))
                 .extracting(series -> series.labels().get("pushed_job"))
                 .containsExactly("invoices");
         node.gateway().push("/job/invoices/instance/batch-01", "invoices_sent 1\n");
 
-        Waiting.until(
+        Await.until(
                 "no job is overdue",
                 () -> prometheus.query("quorumgate_job_overdue_seconds").isEmpty());
     }
 
-    private static JsonElement jobs(Gateway gateway) throws Exception {
+    private static JsonElement fetchJobs(Gateway gateway) throws Exception {
         return JsonParser.parseString(gateway.get("/api/v2/jobs").text())
                 .getAsJsonObject()
                 .get("jobs");

@@ -12,7 +12,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.proxy.ResponseDropper;
@@ -52,7 +52,7 @@ class OtlpSdksTest {
     private static final int FLUSHES = 3;
 
     /** Selects all counters of the test programs, excluding the Java SDK's internal metrics. */
-    private static final String SUMS = "{job='etl',__name__=~'rows_total|step_duration_milliseconds_.*'}";
+    private static final String TOTALS_SELECTOR = "{job='etl',__name__=~'rows_total|step_duration_milliseconds_.*'}";
 
     private record Sender(String language, String protocol, String temporality) {}
 
@@ -73,39 +73,39 @@ class OtlpSdksTest {
             new Sender("node", "http/json", "cumulative"));
 
     @Test
-    void aFewProcessesCountOnce(TestRun run) throws Exception {
-        countOnce(run, 6, 5);
+    void exportsOfFewProcessesAreCountedOnceDespiteRetries(TestRun run) throws Exception {
+        assertExportsCountedOnce(run, 6, 5);
     }
 
     @Test
     @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void threeHundredProcessesCountOnce(TestRun run) throws Exception {
-        countOnce(run, 300, 15);
+    void exportsOf300ProcessesAreCountedOnceDespiteRetries(TestRun run) throws Exception {
+        assertExportsCountedOnce(run, 300, 15);
     }
 
-    private static void countOnce(TestRun run, int processes, int responsesPerLoss) throws Exception {
+    private static void assertExportsCountedOnce(TestRun run, int processes, int responsesPerLoss) throws Exception {
         assumeTrue(Files.isExecutable(HAPROXY), "skipped: the program 'haproxy' is missing");
         Map<String, List<String>> commands = new HashMap<>();
         for (String language : List.of("java", "node", "python")) {
-            commands.put(language, ClientTools.exporter(language));
+            commands.put(language, ClientTools.otlpExporterCommand(language));
         }
-        List<Integer> grpcPorts = List.of(FreePorts.take(), FreePorts.take(), FreePorts.take());
-        TestCluster.Builder plan = run.cluster();
+        List<Integer> grpcPorts = List.of(FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
+        TestCluster.Builder builder = run.cluster();
         for (int i = 0; i < grpcPorts.size(); i++) {
-            plan.flagsOf("n" + (i + 1), "--otlp.grpc-listen-address=127.0.0.1:" + grpcPorts.get(i));
+            builder.nodeFlags("n" + (i + 1), "--otlp.grpc-listen-address=127.0.0.1:" + grpcPorts.get(i));
         }
-        TestCluster cluster = plan.start();
+        TestCluster cluster = builder.start();
         ResponseDropper dropper = new ResponseDropper(responsesPerLoss);
-        run.atEnd(dropper::close);
-        String balancer = haProxy(run, cluster, grpcPorts, dropper);
+        run.addCleanup(dropper::close);
+        String balancer = startHaProxy(run, cluster, grpcPorts, dropper);
         Prometheus prometheus = Prometheus.start(run, balancer, "pushed", FEATURES);
 
-        ExecutorService machines = Executors.newFixedThreadPool(3);
-        run.atEnd(machines::shutdownNow);
+        ExecutorService executor = Executors.newFixedThreadPool(3);
+        run.addCleanup(executor::shutdownNow);
         List<Future<Shell.Result>> results = IntStream.range(0, processes)
                 .mapToObj(i -> KINDS.get(i % KINDS.size()))
-                .map(kind -> machines.submit(
+                .map(kind -> executor.submit(
                         () -> export(Objects.requireNonNull(commands.get(kind.language)), kind, balancer)))
                 .toList();
         results.get(processes / 3 - 1).get();
@@ -119,9 +119,9 @@ class OtlpSdksTest {
             assertThat(result.get().succeeded()).as(result.get().output()).isTrue();
         }
 
-        assertThat(dropper.dropped()).isGreaterThanOrEqualTo(FLUSHES * processes / responsesPerLoss);
-        Waiting.untilAsserted("Prometheus has the totals", () -> assertTotals(prometheus, processes));
-        List<Prometheus.Series> history = prometheus.history(SUMS);
+        assertThat(dropper.droppedCount()).isGreaterThanOrEqualTo(FLUSHES * processes / responsesPerLoss);
+        Await.untilAsserted("Prometheus has the totals", () -> assertTotals(prometheus, processes));
+        List<Prometheus.Series> history = prometheus.queryHistory(TOTALS_SELECTOR);
         assertThat(history)
                 .hasSize(2 + 16 + 2)
                 .allSatisfy(series -> assertThat(series.samples())
@@ -135,40 +135,40 @@ class OtlpSdksTest {
      * Asserts the totals, given that each process observes the durations 7, 14 and 21, and the sizes 10, 100 and 1000.
      */
     private static void assertTotals(Prometheus prometheus, int processes) {
-        Map<String, Integer> ofEach = new TreeMap<>(Map.of(
+        Map<String, Integer> perProcess = new TreeMap<>(Map.of(
                 "rows_total{table='orders'}", 6,
                 "rows_total{table='users'}", 3,
                 "step_duration_milliseconds_sum", 42,
                 "histogram_count(row_size_bytes)", 3,
                 "histogram_sum(row_size_bytes)", 1110));
         for (int size : List.of(10, 100, 1000)) {
-            ofEach.put(
+            perProcess.put(
                     "round(histogram_count(row_size_bytes) * histogram_fraction(%s, %s, row_size_bytes))"
                             .formatted(size * 0.9, size * 1.1),
                     1);
         }
-        ofEach.forEach((expression, value) -> assertThat(prometheus.query(expression))
+        perProcess.forEach((expression, value) -> assertThat(prometheus.query(expression))
                 .as(expression)
                 .extracting(series -> series.samples().get(0).value())
                 .containsExactly((double) value * processes));
         for (Prometheus.Series bucket : prometheus.query("step_duration_milliseconds_bucket")) {
             double bound =
-                    Exposition.number(Objects.requireNonNull(bucket.labels().get("le")));
+                    Exposition.parseValue(Objects.requireNonNull(bucket.labels().get("le")));
             assertThat(bucket.samples().get(0).value())
                     .isEqualTo((double) processes
                             * IntStream.of(7, 14, 21)
                                     .filter(value -> value <= bound)
                                     .count());
         }
-        assertThat(prometheus.value("queue_fill_ratio")).isEqualTo(0.5);
+        assertThat(prometheus.queryValue("queue_fill_ratio")).isEqualTo(0.5);
     }
 
     @ParameterizedTest(name = "with optional features: {0}")
     @ValueSource(booleans = {false, true})
     @Tag("long")
-    void theAgentOfTheManualSendsTheTotals(boolean hasFeatures, TestRun run) throws Exception {
+    void documentedPrometheusAgentRemoteWritesTotals(boolean hasFeatures, TestRun run) throws Exception {
         String node = run.cluster().nodes(1).start().leader().gateway().url().replace("http://", "");
-        String address = "127.0.0.1:" + FreePorts.take();
+        String address = "127.0.0.1:" + FreePorts.allocate();
         Prometheus backend = Prometheus.start(
                 run,
                 "backend",
@@ -185,33 +185,33 @@ class OtlpSdksTest {
                         .replace("gateway:9091", node)
                         .replace("https://metrics.example.org/api/v1/push", "http://" + address + "/api/v1/write"));
         assertThat(recipe).contains("prometheus --agent --config.file=agent.yml\n");
-        run.process(
+        run.newProcess(
                         "agent",
                         List.of(
-                                ClientTools.peer("prometheus").toString(),
+                                ClientTools.fetchProgram("prometheus").toString(),
                                 "--agent",
                                 "--config.file=" + configuration,
                                 hasFeatures ? FEATURES : "--enable-feature=",
-                                "--web.listen-address=127.0.0.1:" + FreePorts.take(),
+                                "--web.listen-address=127.0.0.1:" + FreePorts.allocate(),
                                 "--storage.agent.path=" + run.directory("agent").resolve("data")))
                 .start();
-        Waiting.until("the agent sends samples", () -> !backend.query("up").isEmpty());
+        Await.until("the agent sends samples", () -> !backend.query("up").isEmpty());
 
-        export(ClientTools.exporter("node"), KINDS.get(0), node);
+        export(ClientTools.otlpExporterCommand("node"), KINDS.get(0), node);
 
         if (!hasFeatures) {
-            Waiting.until(
+            Await.until(
                     "the backend has the totals",
                     () -> backend.query("rows_total == 6 or row_size_bytes_sum == 1110")
                                     .size()
                             == 2);
             return;
         }
-        Waiting.untilAsserted("the backend has the totals", () -> assertTotals(backend, 1));
-        assertThat(backend.history(SUMS))
+        Await.untilAsserted("the backend has the totals", () -> assertTotals(backend, 1));
+        assertThat(backend.queryHistory(TOTALS_SELECTOR))
                 .allSatisfy(
                         series -> assertThat(series.samples().get(0).value()).isZero());
-        assertThat(backend.value("increase(rows_total{table='orders'}[5m])")).isGreaterThanOrEqualTo(6);
+        assertThat(backend.queryValue("increase(rows_total{table='orders'}[5m])")).isGreaterThanOrEqualTo(6);
     }
 
     /**
@@ -237,23 +237,23 @@ class OtlpSdksTest {
                 "");
     }
 
-    private static String haProxy(TestRun run, TestCluster cluster, List<Integer> grpcPorts, ResponseDropper dropper)
+    private static String startHaProxy(TestRun run, TestCluster cluster, List<Integer> grpcPorts, ResponseDropper dropper)
             throws IOException {
-        String address = "127.0.0.1:" + FreePorts.take();
+        String address = "127.0.0.1:" + FreePorts.allocate();
         List<String> command = new ArrayList<>(
-                List.of("env", "BALANCER=" + address, "BALANCER_METRICS=127.0.0.1:" + FreePorts.take()));
+                List.of("env", "BALANCER=" + address, "BALANCER_METRICS=127.0.0.1:" + FreePorts.allocate()));
         for (int i = 1; i <= grpcPorts.size(); i++) {
             command.add("QUORUMGATE_" + i + "="
-                    + dropper.http(cluster.node("n" + i).address().httpPort()));
-            command.add("QUORUMGATE_GRPC_" + i + "=" + dropper.grpc(grpcPorts.get(i - 1)));
+                    + dropper.proxyHttp(cluster.node("n" + i).address().httpPort()));
+            command.add("QUORUMGATE_GRPC_" + i + "=" + dropper.proxyGrpc(grpcPorts.get(i - 1)));
         }
         command.addAll(List.of(
                 HAPROXY.toString(),
                 "-db",
                 "-f",
                 Build.root().resolve("docker/haproxy.cfg").toString()));
-        run.process("haproxy", command).start();
-        Waiting.until("HAProxy passes requests on", new Gateway(URI.create("http://" + address))::isReady);
+        run.newProcess("haproxy", command).start();
+        Await.until("HAProxy passes requests on", new Gateway(URI.create("http://" + address))::isReady);
         return address;
     }
 }

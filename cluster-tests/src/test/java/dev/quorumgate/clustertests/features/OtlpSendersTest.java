@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
@@ -32,52 +32,52 @@ class OtlpSendersTest {
     private static final int PROCESSES = 2_000;
 
     @Test
-    void micrometerAndTheAgentCountEachRun(TestRun run) throws Exception {
+    void aggregatesEveryRunOfMicrometerAndJavaAgent(TestRun run) throws Exception {
         Gateway node = run.cluster().nodes(1).start().leader().gateway();
         for (String temporality : List.of("cumulative", "delta")) {
             for (String kind : List.of("percentiles", "plain", "agent")) {
                 String job = kind + "-" + temporality;
                 for (int i = 0; i < 3; i++) {
-                    export(node, ClientTools.micrometer(kind), job, temporality, "service.instance.id=host1");
+                    export(node, ClientTools.micrometerCommand(kind), job, temporality, "service.instance.id=host1");
                 }
-                String three = "{instance=\"\",job=\"" + job + "\"} 3\n";
-                assertThat(read(node, "/metrics?collect[]=pushed"))
+                String sampleSuffix = "{instance=\"\",job=\"" + job + "\"} 3\n";
+                assertThat(fetchWithCurl(node, "/metrics?collect[]=pushed"))
                         .contains(
-                                "runs_total" + three,
-                                "call_" + (kind.equals("agent") ? "" : "milli") + "seconds_count" + three);
+                                "runs_total" + sampleSuffix,
+                                "call_" + (kind.equals("agent") ? "" : "milli") + "seconds_count" + sampleSuffix);
             }
         }
-        assertThat(read(node, "/api/v2/jobs")).doesNotContain("\"failing\"");
+        assertThat(fetchWithCurl(node, "/api/v2/jobs")).doesNotContain("\"failing\"");
     }
 
     @Test
-    void forkedWorkersGiveTheTruthOrAWarning(TestRun run) throws Exception {
+    void forkedWorkersProduceCorrectTotalOrWarning(TestRun run) throws Exception {
         Gateway node = run.cluster().nodes(1).start().leader().gateway();
 
-        List<String> naming = new ArrayList<>(List.of("env", "OTEL_EXPERIMENTAL_RESOURCE_DETECTORS=process"));
-        naming.addAll(ClientTools.pythonWorkers("otel-python-new", "workers.py"));
+        List<String> withProcessDetector = new ArrayList<>(List.of("env", "OTEL_EXPERIMENTAL_RESOURCE_DETECTORS=process"));
+        withProcessDetector.addAll(ClientTools.pythonWorkersCommand("otel-python-new", "workers.py"));
 
-        export(node, ClientTools.pythonWorkers("otel-python-new", "pool.py"), "before", "cumulative", "");
-        export(node, naming, "named", "cumulative", "");
-        export(node, ClientTools.pythonWorkers("otel-python-new", "workers.py"), "unnamed", "cumulative", "");
-        export(node, ClientTools.pythonWorkers("otel-python", "workers.py"), "deltas", "delta", "");
-        export(node, ClientTools.pythonWorkers("otel-python", "workers.py"), "old", "cumulative", "");
+        export(node, ClientTools.pythonWorkersCommand("otel-python-new", "pool.py"), "before", "cumulative", "");
+        export(node, withProcessDetector, "named", "cumulative", "");
+        export(node, ClientTools.pythonWorkersCommand("otel-python-new", "workers.py"), "unnamed", "cumulative", "");
+        export(node, ClientTools.pythonWorkersCommand("otel-python", "workers.py"), "deltas", "delta", "");
+        export(node, ClientTools.pythonWorkersCommand("otel-python", "workers.py"), "old", "cumulative", "");
 
-        assertThat(read(node, "/metrics?collect[]=pushed"))
+        assertThat(fetchWithCurl(node, "/metrics?collect[]=pushed"))
                 .contains(
                         "job=\"before\"} 4000\n",
                         "job=\"named\"} 110\n",
                         "job=\"deltas\"} 110\n",
                         "job=\"unnamed\"} 1110\n");
-        assertThat(read(node, "/api/v2/jobs?job=unnamed")).contains("a value that this one has inherited counts again");
-        assertThat(read(node, "/api/v2/jobs?job=old"))
+        assertThat(fetchWithCurl(node, "/api/v2/jobs?job=unnamed")).contains("a value that this one has inherited counts again");
+        assertThat(fetchWithCurl(node, "/api/v2/jobs?job=old"))
                 .contains("as after a fork")
                 .doesNotContain("\"failing\"");
-        assertThat(read(node, "/")).contains("as after a fork");
+        assertThat(fetchWithCurl(node, "/")).contains("as after a fork");
     }
 
     @Test
-    void theDefaultExporterOfABrowserCounts(TestRun run) throws Exception {
+    void acceptsExportFromDefaultBrowserExporter(TestRun run) throws Exception {
         Gateway node = run.cluster()
                 .nodes(1)
                 .flags("--web.cors.origin=http://127.*")
@@ -85,10 +85,10 @@ class OtlpSendersTest {
                 .leader()
                 .gateway();
         Browser browser = Browser.open(run);
-        browser.go(EmptySite.start(run));
+        browser.navigateTo(EmptySite.start(run));
 
-        browser.run(
-                Files.readString(ClientTools.library("otel-browser").resolve("sdk.js")) + """
+        browser.runScript(
+                Files.readString(ClientTools.fetchLibrary("otel-browser").resolve("sdk.js")) + """
     const exporter = new otel.OTLPMetricExporter({url: arguments[0]});
     const provider = new otel.MeterProvider({readers: [new otel.PeriodicExportingMetricReader({exporter})]});
     provider.getMeter('shop').createCounter('clicks').add(7);
@@ -96,13 +96,13 @@ class OtlpSendersTest {
     """,
                 node.url() + "/v1/metrics");
 
-        Waiting.untilAsserted(
-                "the export counts", () -> assertThat(read(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
+        Await.untilAsserted(
+                "the export counts", () -> assertThat(fetchWithCurl(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
     }
 
     /** Each run records the value 3 in a histogram, once by OTLP export and once by push. */
     @Test
-    void prometheusHasTheRightIncreaseThroughARolloutAndARollback(TestRun run) throws Exception {
+    void histogramIncreaseIsCorrectWhenBucketBoundsAlternate(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         cluster.cli().applyRules("rules: [{match: '{job=\"pushed\"}', aggregate: true}]");
         Gateway node = cluster.leader().gateway();
@@ -111,17 +111,17 @@ class OtlpSendersTest {
                 node.url().replace("http://", ""),
                 "pushed",
                 "--enable-feature=created-timestamp-zero-ingestion,native-histograms");
-        prometheus.awaitGoodScrapes();
+        prometheus.awaitAllTargetsUp();
 
         List<Integer> bounds = List.of(5, 5, 4, 5, 4, 4, 4, 5, 4, 5, 5);
         for (int bound : bounds) {
-            observe(node, bound);
+            pushAndExportHistogram(node, bound);
             prometheus.awaitScrapes(2);
-            assertThat(prometheus.value("max(histogram_quantile(0.99, rate(step_bucket[5m])))"))
+            assertThat(prometheus.queryValue("max(histogram_quantile(0.99, rate(step_bucket[5m])))"))
                     .isLessThanOrEqualTo(5);
         }
 
-        assertThat(prometheus.value("sum(resets(step_bucket[5m]))")).isZero();
+        assertThat(prometheus.queryValue("sum(resets(step_bucket[5m]))")).isZero();
         for (String series : List.of("step_count", "step_bucket{le=~'5.*'}")) {
             // Prometheus extrapolates from the last scrape to the query time.
             assertThat(prometheus.query("increase(" + series + "[5m])"))
@@ -132,7 +132,7 @@ class OtlpSendersTest {
     }
 
     @Test
-    void aLargerSenderMemoryOrDeltasPreventLostIncrements(TestRun run) throws Exception {
+    void largerSenderMemoryOrDeltasPreventLostIncrements(TestRun run) throws Exception {
         Gateway small = run.cluster()
                 .flags("--otlp.sender-memory=1MiB")
                 .startSingle("small")
@@ -142,13 +142,13 @@ class OtlpSendersTest {
                 .startSingle("larger")
                 .gateway();
 
-        assertThat(countTwice(small, "cumulative")).isLessThan(2L * PROCESSES);
-        assertThat(countTwice(larger, "cumulative")).isEqualTo(2L * PROCESSES);
-        assertThat(countTwice(small, "delta")).isEqualTo(2L * PROCESSES);
+        assertThat(exportTwiceAndReadTotal(small, "cumulative")).isLessThan(2L * PROCESSES);
+        assertThat(exportTwiceAndReadTotal(larger, "cumulative")).isEqualTo(2L * PROCESSES);
+        assertThat(exportTwiceAndReadTotal(small, "delta")).isEqualTo(2L * PROCESSES);
     }
 
     /** Simulates processes that each increment and export ten counters twice. Returns the total of one counter. */
-    private static long countTwice(Gateway node, String temporality) throws Exception {
+    private static long exportTwiceAndReadTotal(Gateway node, String temporality) throws Exception {
         boolean isDelta = temporality.equals("delta");
         long start = System.currentTimeMillis();
         for (int round = 1; round <= 2; round++) {
@@ -170,7 +170,7 @@ class OtlpSendersTest {
             }
         }
         String series = "c0_total{instance=\"\",job=\"" + temporality + "\"} ";
-        return read(node, "/metrics")
+        return fetchWithCurl(node, "/metrics")
                 .lines()
                 .filter(line -> line.startsWith(series))
                 .mapToLong(line -> Long.parseLong(line.substring(series.length())))
@@ -178,14 +178,14 @@ class OtlpSendersTest {
                 .orElseThrow();
     }
 
-    private static void observe(Gateway node, int bound) throws Exception {
+    private static void pushAndExportHistogram(Gateway node, int bound) throws Exception {
         assertThat(node.push(
                                 "/job/pushed",
                                 "# TYPE step histogram\nstep_bucket{le=\"%d\"} 1\nstep_bucket{le=\"100\"} 1\nstep_count 1\nstep_sum 3\n"
                                         .formatted(bound))
                         .status())
                 .isEqualTo(200);
-        Shell.require(List.of(
+        Shell.runChecked(List.of(
                 "curl", "-fsS", node.url() + "/v1/metrics", "-H", "Content-Type: application/json", "-d", """
     {"resourceMetrics": [{"scopeMetrics": [{"metrics": [{"name": "step", "histogram": {"aggregationTemporality": 1, "dataPoints":
       [{"timeUnixNano": "%d000001", "count": 1, "sum": 3, "explicitBounds": [%d, 100], "bucketCounts": [1, 0, 0]}]}}]}]}]}
@@ -212,7 +212,7 @@ class OtlpSendersTest {
         assertThat(result.succeeded()).as(result.output()).isTrue();
     }
 
-    private static String read(Gateway node, String path) throws Exception {
-        return Shell.require(List.of("curl", "-sfg", node.url() + path));
+    private static String fetchWithCurl(Gateway node, String path) throws Exception {
+        return Shell.runChecked(List.of("curl", "-sfg", node.url() + path));
     }
 }

@@ -14,7 +14,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Borgmatic;
 import dev.quorumgate.clustertests.harness.programs.CronDaemon;
 import java.time.Duration;
@@ -51,81 +51,81 @@ class RealSendersTest {
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void allNodesShowTheSameRunsThroughRestartsAndAChangeOfTheLeader(TestRun run) throws Exception {
+    void nodesAgreeOnRunsAfterRestartsAndLeaderChange(TestRun run) throws Exception {
         CronDaemon.assumeAvailable();
         Borgmatic.assumeAvailable();
         TestCluster cluster = run.cluster().start();
         cluster.cli().applyRules(RULES);
-        ClusterNode refuser = cluster.followers().get(0);
-        Gateway gateway = refuser.gateway();
+        ClusterNode rejectingNode = cluster.followers().get(0);
+        Gateway gateway = rejectingNode.gateway();
 
-        backUpAndThenFail(run, gateway);
+        runGoodAndFailingBackup(run, gateway);
         assertThat(gateway.push("/job/export", "export_success 0\n").status()).isEqualTo(200);
         assertThat(gateway.push("/job/typo", "rows 1,5\n").status()).isEqualTo(400);
         runCronOnce(run, cluster);
-        Waiting.until(
+        Await.until(
                 "the job that never ran is overdue",
-                () -> text(job(jobs(gateway), "silent"), "state").equals("overdue"));
+                () -> stringField(requireJob(fetchJobs(gateway), "silent"), "state").equals("overdue"));
 
-        Map<String, JsonObject> jobs = jobs(gateway);
-        assertFailing(job(jobs, "backup"), "exit_code", "exit code 1");
-        assertFailing(job(jobs, "report"), "exit_code", "exit code 2");
-        assertFailing(job(jobs, "borg"), "exit_code", "the job reported a failure");
-        assertFailing(job(jobs, "export"), "condition", "export_success is 0");
-        assertFailing(job(jobs, "typo"), "refused", "1,5");
-        assertThat(text(job(jobs, "report").get("last_output"), "text")).contains("/no/such/report");
-        assertThat(results(job(jobs, "cleanup"))).containsOnly("ok");
-        assertThat(results(job(jobs, "silent"))).containsOnly("missed");
+        Map<String, JsonObject> jobs = fetchJobs(gateway);
+        assertFailing(requireJob(jobs, "backup"), "exit_code", "exit code 1");
+        assertFailing(requireJob(jobs, "report"), "exit_code", "exit code 2");
+        assertFailing(requireJob(jobs, "borg"), "exit_code", "the job reported a failure");
+        assertFailing(requireJob(jobs, "export"), "condition", "export_success is 0");
+        assertFailing(requireJob(jobs, "typo"), "refused", "1,5");
+        assertThat(stringField(requireJob(jobs, "report").get("last_output"), "text")).contains("/no/such/report");
+        assertThat(runResults(requireJob(jobs, "cleanup"))).containsOnly("ok");
+        assertThat(runResults(requireJob(jobs, "silent"))).containsOnly("missed");
         assertThat(gateway.scrapePushed().text())
                 .contains("quorumgate_last_run_exit_code{instance=\"web-1\",job=\"cleanup\"} 0\n")
                 .contains("quorumgate_last_run_duration_seconds{instance=\"\",job=\"report\"}");
-        assertAllShow(cluster, jobs, "at first");
-        assertTheCommandAgrees(cluster, jobs);
+        assertJobsOnAllNodes(cluster, jobs, "at first");
+        assertCliListsSameJobs(cluster, jobs);
 
-        refuser.kill();
+        rejectingNode.kill();
         cluster.startAll();
-        assertAllShow(cluster, jobs, "after a restart of the node that refused the push");
+        assertJobsOnAllNodes(cluster, jobs, "after a restart of the node that refused the push");
 
         ClusterNode leader = cluster.leader();
         leader.kill();
-        TestCluster.leaderAmong(cluster.except(leader));
+        TestCluster.leaderAmong(cluster.nodesExcept(leader));
         cluster.startAll();
-        assertAllShow(cluster, jobs, "after a change of the leader");
+        assertJobsOnAllNodes(cluster, jobs, "after a change of the leader");
 
-        for (ClusterNode node : cluster.all()) {
-            cluster.cli().require("snapshot", "create", node.name());
+        for (ClusterNode node : cluster.allNodes()) {
+            cluster.cli().runChecked("snapshot", "create", node.name());
         }
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             node.kill();
         }
         cluster.startAll();
-        assertAllShow(cluster, jobs, "after a restart of all nodes from their snapshots");
-        assertTheCommandAgrees(cluster, jobs);
+        assertJobsOnAllNodes(cluster, jobs, "after a restart of all nodes from their snapshots");
+        assertCliListsSameJobs(cluster, jobs);
     }
 
-    private static void backUpAndThenFail(TestRun run, Gateway gateway) throws Exception {
+    private static void runGoodAndFailingBackup(TestRun run, Gateway gateway) throws Exception {
         Borgmatic borgmatic = Borgmatic.create(run, gateway.url() + "/ping/job/borg?expected_every=1d");
         Shell.Result good = borgmatic.backUp();
         assertThat(good.succeeded()).as(good.output()).isTrue();
-        assertThat(results(job(jobs(gateway), "borg"))).containsExactly("ok");
+        assertThat(runResults(requireJob(fetchJobs(gateway), "borg"))).containsExactly("ok");
 
         Directories.delete(borgmatic.repository());
         assertThat(borgmatic.backUp().succeeded()).isFalse();
 
-        JsonObject job = job(jobs(gateway), "borg");
-        assertThat(results(job)).containsExactly("ok", "failed");
+        JsonObject job = requireJob(fetchJobs(gateway), "borg");
+        assertThat(runResults(job)).containsExactly("ok", "failed");
         assertThat(job.getAsJsonArray("runs"))
                 .allSatisfy(each -> assertThat(
                                 each.getAsJsonObject().get("duration_seconds").getAsDouble())
                         .isPositive());
-        assertThat(text(job.get("last_output"), "text")).contains("Error running actions for repository");
+        assertThat(stringField(job.get("last_output"), "text")).contains("Error running actions for repository");
     }
 
     /**
      * Runs the cron daemon until each crontab line has run, and then kills it so that the run history stops changing.
      */
     private static void runCronOnce(TestRun run, TestCluster cluster) throws Exception {
-        Object[] urls = cluster.all().stream().map(node -> node.gateway().url()).toArray();
+        Object[] urls = cluster.allNodes().stream().map(node -> node.gateway().url()).toArray();
         NodeProcess cron = CronDaemon.start(run, CRONTAB.formatted(urls));
         Gateway gateway = cluster.leader().gateway();
         Awaitility.await("each line of the crontab has run")
@@ -133,28 +133,28 @@ class RealSendersTest {
                 .pollInterval(Duration.ofMillis(500))
                 .failFast("cron has ended", () -> !cron.isRunning())
                 .untilAsserted(() -> {
-                    Map<String, JsonObject> jobs = jobs(gateway);
+                    Map<String, JsonObject> jobs = fetchJobs(gateway);
                     assertThat(List.of("backup", "cleanup", "report")).allSatisfy(name -> {
                         assertThat(jobs).containsKey(name);
-                        assertThat(results(job(jobs, name))).isNotEmpty();
+                        assertThat(runResults(requireJob(jobs, name))).isNotEmpty();
                     });
                 });
         cron.kill();
     }
 
     private static void assertFailing(JsonObject job, String cause, String reason) {
-        assertThat(text(job, "state")).as("%s", job).isEqualTo("failing");
-        assertThat(text(job.get("last_failure"), "cause")).isEqualTo(cause);
-        assertThat(text(job.get("last_failure"), "reason")).contains(reason);
+        assertThat(stringField(job, "state")).as("%s", job).isEqualTo("failing");
+        assertThat(stringField(job.get("last_failure"), "cause")).isEqualTo(cause);
+        assertThat(stringField(job.get("last_failure"), "reason")).contains(reason);
     }
 
-    private static void assertAllShow(TestCluster cluster, Map<String, JsonObject> jobs, String when) throws Exception {
+    private static void assertJobsOnAllNodes(TestCluster cluster, Map<String, JsonObject> jobs, String when) throws Exception {
         cluster.awaitAllReady();
         cluster.awaitEqualStates();
-        for (ClusterNode node : cluster.all()) {
-            assertThat(lasting(jobs(node.gateway())))
+        for (ClusterNode node : cluster.allNodes()) {
+            assertThat(withoutLaterMissedRuns(fetchJobs(node.gateway())))
                     .as("the jobs on %s %s", node, when)
-                    .containsExactlyEntriesOf(lasting(jobs));
+                    .containsExactlyEntriesOf(withoutLaterMissedRuns(jobs));
         }
     }
 
@@ -162,52 +162,52 @@ class RealSendersTest {
      * Returns the jobs without the data that changes over time. The overdue job misses a run every minute, so only its
      * first run is kept.
      */
-    private static Map<String, JsonObject> lasting(Map<String, JsonObject> jobs) {
-        JsonObject silent = job(jobs, "silent").deepCopy();
-        silent.add("runs", silent.getAsJsonArray("runs").get(0));
-        Map<String, JsonObject> lasting = new LinkedHashMap<>(jobs);
-        lasting.put("silent", silent);
-        return lasting;
+    private static Map<String, JsonObject> withoutLaterMissedRuns(Map<String, JsonObject> jobs) {
+        JsonObject overdue = requireJob(jobs, "silent").deepCopy();
+        overdue.add("runs", overdue.getAsJsonArray("runs").get(0));
+        Map<String, JsonObject> stable = new LinkedHashMap<>(jobs);
+        stable.put("silent", overdue);
+        return stable;
     }
 
-    private static void assertTheCommandAgrees(TestCluster cluster, Map<String, JsonObject> jobs) throws Exception {
+    private static void assertCliListsSameJobs(TestCluster cluster, Map<String, JsonObject> jobs) throws Exception {
         Map<String, JsonObject> listed =
-                byName(cluster.cli().require("job", "list", "-o", "json").json());
+                indexJobsByName(cluster.cli().runChecked("job", "list", "-o", "json").json());
         assertThat(listed.keySet()).containsExactlyElementsOf(jobs.keySet());
         jobs.forEach((name, job) -> {
-            JsonObject row = job(listed, name);
+            JsonObject row = requireJob(listed, name);
             assertThat(row.get("state")).as(name).isEqualTo(job.get("state"));
-            assertThat(results(row)).as(name).startsWith(results(job).toArray(String[]::new));
+            assertThat(runResults(row)).as(name).startsWith(runResults(job).toArray(String[]::new));
             if (!job.get("last_failure").isJsonNull()) {
-                assertThat(text(row, "failure")).isEqualTo(text(job.get("last_failure"), "reason"));
-                assertThat(text(row, "failure_cause")).isEqualTo(text(job.get("last_failure"), "cause"));
+                assertThat(stringField(row, "failure")).isEqualTo(stringField(job.get("last_failure"), "reason"));
+                assertThat(stringField(row, "failure_cause")).isEqualTo(stringField(job.get("last_failure"), "cause"));
             }
         });
     }
 
-    private static JsonObject job(Map<String, JsonObject> jobs, String name) {
+    private static JsonObject requireJob(Map<String, JsonObject> jobs, String name) {
         return Objects.requireNonNull(jobs.get(name), name);
     }
 
-    private static Map<String, JsonObject> jobs(Gateway gateway) throws Exception {
+    private static Map<String, JsonObject> fetchJobs(Gateway gateway) throws Exception {
         Response response = gateway.get("/api/v2/jobs");
         assertThat(response.status()).as("%s", response).isEqualTo(200);
-        return byName(JsonParser.parseString(response.text()).getAsJsonObject());
+        return indexJobsByName(JsonParser.parseString(response.text()).getAsJsonObject());
     }
 
-    private static Map<String, JsonObject> byName(JsonObject list) {
+    private static Map<String, JsonObject> indexJobsByName(JsonObject list) {
         Map<String, JsonObject> jobs = new LinkedHashMap<>();
-        list.getAsJsonArray("jobs").forEach(job -> jobs.put(text(job, "job"), job.getAsJsonObject()));
+        list.getAsJsonArray("jobs").forEach(job -> jobs.put(stringField(job, "job"), job.getAsJsonObject()));
         return jobs;
     }
 
-    private static List<String> results(JsonObject job) {
+    private static List<String> runResults(JsonObject job) {
         return job.getAsJsonArray("runs").asList().stream()
-                .map(each -> text(each, "result"))
+                .map(each -> stringField(each, "result"))
                 .toList();
     }
 
-    private static String text(JsonElement object, String name) {
+    private static String stringField(JsonElement object, String name) {
         return object.getAsJsonObject().get(name).getAsString();
     }
 }

@@ -76,59 +76,59 @@ class RecipesTest {
                     directory.resolve("source"),
                     "#!/bin/sh\ndate +%s%3N >\"$TMPDIR/started\"\necho some output\nexit " + code);
             // A parallel fork can inherit a file that this JVM writes, and running it then fails with "Text file busy".
-            Shell.require(List.of(
+            Shell.runChecked(List.of(
                     "install", job.toString(), directory.resolve("backup.sh").toString()));
             List<String> command = new ArrayList<>(shell);
             command.addAll(List.of("-c", withAddress(script, address)));
 
-            Instant begin = Instant.now();
+            Instant start = Instant.now();
             Shell.Result result = Shell.run(
                     command,
                     Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
                     "");
 
-            assertThat(Instant.now()).as("the end of %s", this).isBefore(begin.plus(DURATION_MAX));
+            assertThat(Instant.now()).as("the end of %s", this).isBefore(start.plus(DURATION_MAX));
             assertThat(result.exitCode()).as("%s: %s", this, result.output()).isEqualTo(code);
             long started = Long.parseLong(
                     Files.readString(directory.resolve("started")).strip());
             assertThat(Instant.ofEpochMilli(started))
                     .as("the start of %s", this)
-                    .isBefore(begin.plus(START_DELAY_MAX));
+                    .isBefore(start.plus(START_DELAY_MAX));
         }
     }
 
     @BeforeAll
     static void start(TestRun run) throws Exception {
-        assumeTrue(Shell.has("curl"), "skipped: the program 'curl' is missing");
+        assumeTrue(Shell.isOnPath("curl"), "skipped: the program 'curl' is missing");
         node = run.cluster().nodes(1).start().leader().gateway();
     }
 
     static List<Recipe> recipes() throws IOException {
-        String cronLine = block("jobs.md", "crontab").split("\\s+", 6)[5];
+        String cronLine = readCodeBlock("jobs.md", "crontab").split("\\s+", 6)[5];
         List<Recipe> recipes = new ArrayList<>();
         for (String shell : List.of("sh", "bash")) {
             recipes.add(new Recipe("the cron line", List.of(shell), cronLine));
-            recipes.add(new Recipe("the script", List.of(shell), block("jobs.md", "sh")));
-            recipes.add(new Recipe("the script", List.of(shell, "-e"), block("jobs.md", "sh")));
-            recipes.add(new Recipe("the ping with a schedule", List.of(shell), block("schedules.md", "sh")));
-            recipes.add(new Recipe("the ping with a schedule", List.of(shell, "-e"), block("schedules.md", "sh")));
-            recipes.add(new Recipe("the CronJob", List.of(shell), scriptOfTheCronJob()));
+            recipes.add(new Recipe("the script", List.of(shell), readCodeBlock("jobs.md", "sh")));
+            recipes.add(new Recipe("the script", List.of(shell, "-e"), readCodeBlock("jobs.md", "sh")));
+            recipes.add(new Recipe("the ping with a schedule", List.of(shell), readCodeBlock("schedules.md", "sh")));
+            recipes.add(new Recipe("the ping with a schedule", List.of(shell, "-e"), readCodeBlock("schedules.md", "sh")));
+            recipes.add(new Recipe("the CronJob", List.of(shell), readCronJobScript()));
             recipes.add(new Recipe(
                     "the line of the README",
                     List.of(shell),
-                    firstLine("../README.md", line -> line.contains("/ping/")).replace("sleep 1;", "backup.sh;")));
-            recipes.add(new Recipe("the line of the API", List.of(shell), lineWithAJob("http-api.md")));
+                    findFirstLine("../README.md", line -> line.contains("/ping/")).replace("sleep 1;", "backup.sh;")));
+            recipes.add(new Recipe("the line of the API", List.of(shell), findBackupCommand("http-api.md")));
         }
         return recipes;
     }
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void reportsTheExitCode(Recipe recipe, @TempDir Path directory) throws Exception {
+    void recipeReportsJobExitCode(Recipe recipe, @TempDir Path directory) throws Exception {
         for (int code : List.of(0, FAILURE)) {
             retire("backup");
 
-            recipe.run(addressOfTheNode(), code, directory);
+            recipe.run(nodeAddress(), code, directory);
 
             assertThat(reportedExitCodes("backup")).containsExactly(code);
         }
@@ -136,29 +136,29 @@ class RecipesTest {
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void runsTheJobIfConnectionsAreRefused(Recipe recipe, @TempDir Path directory) throws Exception {
+    void runsJobIfGatewayPortIsClosed(Recipe recipe, @TempDir Path directory) throws Exception {
         for (int code : List.of(0, FAILURE)) {
-            recipe.run("127.0.0.1:" + FreePorts.take(), code, directory);
+            recipe.run("127.0.0.1:" + FreePorts.allocate(), code, directory);
         }
     }
 
     @ParameterizedTest
     @MethodSource("recipes")
-    void aGoodRunSucceedsInAShellThatStopsAtErrors(Recipe recipe, @TempDir Path directory) throws Exception {
+    void failedPingDoesNotFailScriptWithErrexit(Recipe recipe, @TempDir Path directory) throws Exception {
         new Recipe(recipe.name(), recipe.shell(), "set -e\n" + recipe.script())
-                .run("127.0.0.1:" + FreePorts.take(), 0, directory);
+                .run("127.0.0.1:" + FreePorts.allocate(), 0, directory);
     }
 
     /** Runs the scripts in parallel, because each script waits for its timeouts. */
     @Test
-    void runsTheJobIfTheGatewayHangs(@TempDir Path directory) throws Exception {
+    void runsJobIfGatewayHangs(@TempDir Path directory) throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (ServerSocket silent = silentGateway()) {
+        try (ServerSocket unresponsive = openUnresponsiveSocket()) {
             List<Callable<Boolean>> runs = new ArrayList<>();
             for (Recipe recipe : recipes()) {
                 for (int code : List.of(0, FAILURE)) {
                     runs.add(() -> {
-                        recipe.run("127.0.0.1:" + silent.getLocalPort(), code, directory);
+                        recipe.run("127.0.0.1:" + unresponsive.getLocalPort(), code, directory);
                         return true;
                     });
                 }
@@ -173,10 +173,10 @@ class RecipesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"sh, push.sh", "python, push.py", "go, push.go", "java, Push.java", "js, push.js"})
-    void aFailedPushDoesNotFailItsProgram(String language, String file, @TempDir Path directory) throws Exception {
-        try (ServerSocket silent = silentGateway()) {
-            for (int port : List.of(FreePorts.take(), silent.getLocalPort())) {
-                String source = withAddress(block("pushing.md", language), "127.0.0.1:" + port);
+    void failedPushDoesNotFailClientProgram(String language, String file, @TempDir Path directory) throws Exception {
+        try (ServerSocket unresponsive = openUnresponsiveSocket()) {
+            for (int port : List.of(FreePorts.allocate(), unresponsive.getLocalPort())) {
+                String source = withAddress(readCodeBlock("pushing.md", language), "127.0.0.1:" + port);
 
                 Shell.Result result = ClientTools.runSource(Files.writeString(directory.resolve(file), source));
 
@@ -202,8 +202,8 @@ class RecipesTest {
         "oom-kill, 0, 1",
         "resources, '', 1"
     })
-    void theUnitReportsEachResultOfSystemd(String result, String status, int reported) throws Exception {
-        String script = block("jobs.md", "ini")
+    void systemdUnitReportsServiceResultAsExitCode(String result, String status, int reported) throws Exception {
+        String script = readCodeBlock("jobs.md", "ini")
                 .split("ExecStopPost=-sh -c '|'\n", -1)[1]
                 .replace("\\\n", " ")
                 .replace("$$", "$");
@@ -235,13 +235,13 @@ class RecipesTest {
         "$CI_JOB_STATUS, failed, 1",
         "$CI_JOB_STATUS, canceled, 1"
     })
-    void aPipelineReportsItsStatus(String variable, String status, int reported) throws Exception {
-        String line = firstLine("jobs.md", each -> each.contains(variable));
+    void ciPipelineReportsStatusAsExitCode(String variable, String status, int reported) throws Exception {
+        String line = findFirstLine("jobs.md", each -> each.contains(variable));
         String step = line.substring(line.indexOf("curl")).replace(variable, status);
         retire("nightly");
 
-        for (String address : List.of("127.0.0.1:" + FreePorts.take(), addressOfTheNode())) {
-            Shell.require(List.of("bash", "-ec", withAddress(step, address)));
+        for (String address : List.of("127.0.0.1:" + FreePorts.allocate(), nodeAddress())) {
+            Shell.runChecked(List.of("bash", "-ec", withAddress(step, address)));
         }
 
         assertThat(step).contains(" -m ");
@@ -249,7 +249,7 @@ class RecipesTest {
     }
 
     /** Opens a socket whose connections are accepted by the kernel, but never read. */
-    private static ServerSocket silentGateway() throws IOException {
+    private static ServerSocket openUnresponsiveSocket() throws IOException {
         return new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
     }
 
@@ -266,7 +266,7 @@ class RecipesTest {
                 .map(line -> Integer.valueOf(line.substring(line.lastIndexOf(' ') + 1)));
     }
 
-    private static String addressOfTheNode() {
+    private static String nodeAddress() {
         return URI.create(node.url()).getAuthority();
     }
 
@@ -274,31 +274,31 @@ class RecipesTest {
         return recipe.replaceAll("\\w+:9091", address);
     }
 
-    private static String scriptOfTheCronJob() throws IOException {
-        JsonObject part = new Gson()
-                .toJsonTree(new Yaml().load(block("pushing.md", "yaml")))
+    private static String readCronJobScript() throws IOException {
+        JsonObject spec = new Gson()
+                .toJsonTree(new Yaml().load(readCodeBlock("pushing.md", "yaml")))
                 .getAsJsonObject();
         for (String key : List.of("spec", "jobTemplate", "spec", "template", "spec")) {
-            part = part.getAsJsonObject(key);
+            spec = spec.getAsJsonObject(key);
         }
-        JsonObject container = part.getAsJsonArray("containers").get(0).getAsJsonObject();
+        JsonObject container = spec.getAsJsonArray("containers").get(0).getAsJsonObject();
         return container.getAsJsonArray("command").get(2).getAsString();
     }
 
-    private static String lineWithAJob(String page) throws IOException {
-        return firstLine(page, line -> line.startsWith("    backup.sh"));
+    private static String findBackupCommand(String page) throws IOException {
+        return findFirstLine(page, line -> line.startsWith("    backup.sh"));
     }
 
-    private static String firstLine(String page, Predicate<String> condition) throws IOException {
-        return page(page).lines().filter(condition).findFirst().orElseThrow();
+    private static String findFirstLine(String page, Predicate<String> condition) throws IOException {
+        return readPage(page).lines().filter(condition).findFirst().orElseThrow();
     }
 
     /** Returns a manual page's first code block in the given language. */
-    private static String block(String page, String language) throws IOException {
-        return page(page).split("```" + language + "\n", 2)[1].split("```", 2)[0];
+    private static String readCodeBlock(String page, String language) throws IOException {
+        return readPage(page).split("```" + language + "\n", 2)[1].split("```", 2)[0];
     }
 
-    private static String page(String name) throws IOException {
+    private static String readPage(String name) throws IOException {
         return Files.readString(Build.root().resolve("docs").resolve(name));
     }
 }

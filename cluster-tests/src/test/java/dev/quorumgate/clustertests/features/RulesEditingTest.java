@@ -30,7 +30,7 @@ class RulesEditingTest {
     private static final String TOTALS = "rules: [{match: '{job=\"shop\"}', aggregate: true, max_groups: 7}]\n";
     private static final String ORIGINAL = ACCESS + TOTALS;
     private static final String EDITED = ORIGINAL.replace('7', '8');
-    private static final String QUESTION = "[y/N]";
+    private static final String PROMPT = "[y/N]";
 
     @SuppressWarnings("NullAway.Init") // set before each use, by JUnit
     private static Cli cli;
@@ -51,14 +51,14 @@ class RulesEditingTest {
     }
 
     @Test
-    void editReopensAnInvalidDocumentAndShowsTheChangeBeforeApplyingIt() throws Exception {
-        Cli.Result result = edit("sed -i 's/eight/8/; s/7/eight/'", "\ny\n");
+    void editReopensInvalidDocumentAndShowsDiffBeforeApplying() throws Exception {
+        Cli.Result result = editInTerminal("sed -i 's/eight/8/; s/7/eight/'", "\ny\n");
 
         assertThat(result.exitCode()).as("%s", result).isZero();
         assertThat(result.out())
                 .containsSubsequence(".yml:2:", "Edit again?", "+rules:", "MAX GROUPS", "Apply these rules?")
                 .doesNotContain("saved in");
-        assertThat(rules()).isEqualTo(EDITED);
+        assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
     @Tag("long")
@@ -70,29 +70,29 @@ class RulesEditingTest {
             sed -i s/7/8/ "$1"; kill $PPID; tail --pid=$PPID -f | 143 | 8
             kill $PPID; tail --pid=$PPID -f                     | 143 | 7
             """)
-    void editKeepsTextThatWasNotApplied(String editor, int exitCode, String limit) throws Exception {
-        Cli.Result result = edit(editor, "n\nn\n");
+    void editSavesUnappliedDraft(String editor, int exitCode, String limit) throws Exception {
+        Cli.Result result = editInTerminal(editor, "n\nn\n");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(exitCode);
         assertThat(savedFile(result)).hasContent(ORIGINAL.replace("7", limit));
-        assertThat(rules()).isEqualTo(ORIGINAL);
+        assertThat(fetchRules()).isEqualTo(ORIGINAL);
     }
 
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"true, 0, not modified", "no-such-editor, 1, set VISUAL or EDITOR"})
-    void editKeepsNoUnmodifiedFile(String editor, int exitCode, String message) throws Exception {
-        Cli.Result result = edit("echo \"opening $1\"; " + editor, "");
+    void editDeletesUnmodifiedDraft(String editor, int exitCode, String message) throws Exception {
+        Cli.Result result = editInTerminal("echo \"opening $1\"; " + editor, "");
 
         assertThat(result.exitCode()).isEqualTo(exitCode);
         assertThat(result.out()).contains(message);
-        assertThat(fileAfter("opening ", result)).doesNotExist();
+        assertThat(parsePathAfter("opening ", result)).doesNotExist();
     }
 
     @Tag("long")
     @Test
-    void editWithYesAsksNothingAfterAnError() throws Exception {
-        Cli.Result result = cli.with("EDITOR", "sed -i s/7/eight/").runInTerminal("quorumgate rules edit --yes", "n\n");
+    void editWithYesFlagDoesNotPromptAfterError() throws Exception {
+        Cli.Result result = cli.withEnv("EDITOR", "sed -i s/7/eight/").runInTerminal("quorumgate rules edit --yes", "n\n");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(2);
         assertThat(result.out()).contains("saved in").doesNotContain("Edit again?");
@@ -100,10 +100,10 @@ class RulesEditingTest {
 
     @Tag("long")
     @Test
-    void editDetectsAConcurrentChange() throws Exception {
+    void editDetectsConcurrentChange() throws Exception {
         // Exported functions do not survive sh, so the editor starts the second command from a file.
-        Cli.Result result = cli.with("OTHER", ORIGINAL + "# by a colleague\n")
-                .with("EDITOR", "printf %s \"$OTHER\" | bash ./cli rules apply -; sed -i s/7/8/")
+        Cli.Result result = cli.withEnv("OTHER", ORIGINAL + "# by a colleague\n")
+                .withEnv("EDITOR", "printf %s \"$OTHER\" | bash ./cli rules apply -; sed -i s/7/8/")
                 .runInTerminal(
                         "cd " + directory
                                 + "; (declare -f quorumgate; echo 'quorumgate \"$@\"') >cli; quorumgate rules edit",
@@ -112,102 +112,102 @@ class RulesEditingTest {
         assertThat(result.exitCode()).as("%s", result).isEqualTo(6);
         assertThat(result.out()).contains("someone else has changed the rules");
         assertThat(savedFile(result)).hasContent(EDITED);
-        assertThat(rules()).isEqualTo(ORIGINAL + "# by a colleague\n");
+        assertThat(fetchRules()).isEqualTo(ORIGINAL + "# by a colleague\n");
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"edit", "apply totals.yml"})
-    void aChangeDuringTheQuestionIsNotOverwritten(String command) throws Exception {
+    void concurrentChangeDuringPromptIsNotOverwritten(String command) throws Exception {
         Files.writeString(directory.resolve("totals.yml"), TOTALS);
         Files.writeString(directory.resolve("other.yml"), EDITED);
         // The user of the inner terminal confirms only after the prompt and a concurrent change.
         String user = "grep -qm1 warning <(tail -f log); quorumgate rules apply other.yml >/dev/null; echo y";
 
-        Cli.Result result = cli.with("EDITOR", "cp totals.yml")
+        Cli.Result result = cli.withEnv("EDITOR", "cp totals.yml")
                 .runInTerminal(
                         "cd %s; touch log; export -f quorumgate; (%s) | script -qfec 'quorumgate rules %s' log"
                                 .formatted(directory, user, command),
                         "");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(6);
-        assertThat(result.out()).contains(QUESTION).containsAnyOf("someone else", "not at version");
-        assertThat(rules()).isEqualTo(EDITED);
+        assertThat(result.out()).contains(PROMPT).containsAnyOf("someone else", "not at version");
+        assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
     @Tag("long")
     @Test
-    void anUnattendedEditNeedsYesOnlyForARiskyChange() throws Exception {
-        Cli removingAccess = cli.with("EDITOR", "sed -i /access/d");
+    void unattendedEditNeedsYesFlagOnlyForRiskyChange() throws Exception {
+        Cli removingAccess = cli.withEnv("EDITOR", "sed -i /access/d");
         assertThat(removingAccess.run("rules", "edit").exitCode()).isEqualTo(6);
 
-        Cli.Result harmless = cli.with("EDITOR", "sed -i s/7/8/").require("rules", "edit", "-o", "json");
+        Cli.Result harmless = cli.withEnv("EDITOR", "sed -i s/7/8/").runChecked("rules", "edit", "-o", "json");
         assertThat(harmless.json().get("applied").getAsBoolean()).isTrue();
-        assertThat(rules()).isEqualTo(EDITED);
+        assertThat(fetchRules()).isEqualTo(EDITED);
 
-        removingAccess.require("rules", "edit", "--yes");
-        assertThat(rules()).doesNotContain("access");
+        removingAccess.runChecked("rules", "edit", "--yes");
+        assertThat(fetchRules()).doesNotContain("access");
     }
 
     @Test
-    void applyAsksEvenIfTheRulesComeFromAPipe() throws Exception {
-        Cli.Result result = apply("rules: []\n", "cat $FILE | quorumgate rules apply -", "\n");
+    void applyPromptsEvenIfRulesArePiped() throws Exception {
+        Cli.Result result = applyInTerminal("rules: []\n", "cat $FILE | quorumgate rules apply -", "\n");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(6);
         assertThat(result.out()).contains("remove the access section and stop aggregating the totals of 1 group.");
-        assertThat(rules()).isEqualTo(ORIGINAL);
+        assertThat(fetchRules()).isEqualTo(ORIGINAL);
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {ACCESS, TOTALS})
-    void applyMakesARiskyChangeOnceItIsConfirmed(String text) throws Exception {
-        Cli.Result result = apply(text, "quorumgate rules apply $FILE", "yes\n");
+    void appliesRiskyChangeAfterConfirmation(String text) throws Exception {
+        Cli.Result result = applyInTerminal(text, "quorumgate rules apply $FILE", "yes\n");
 
         assertThat(result.exitCode()).as("%s", result).isZero();
-        assertThat(result.out()).contains(QUESTION);
-        assertThat(rules()).isEqualTo(text);
+        assertThat(result.out()).contains(PROMPT);
+        assertThat(fetchRules()).isEqualTo(text);
     }
 
     @Tag("long")
     @Test
-    void applyDoesNotAskAboutAHarmlessChange() throws Exception {
-        assertThat(apply(EDITED, "quorumgate rules apply $FILE", "").out()).doesNotContain(QUESTION);
-        assertThat(rules()).isEqualTo(EDITED);
+    void applyDoesNotPromptForHarmlessChange() throws Exception {
+        assertThat(applyInTerminal(EDITED, "quorumgate rules apply $FILE", "").out()).doesNotContain(PROMPT);
+        assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {"%s --yes", "CI=true %s", "%s </dev/null", "%s | cat", "%s 2>/dev/null", "set -m; %s & wait $!"})
-    void applyDoesNotAskAScript(String line) throws Exception {
-        Cli.Result result = apply("rules: []\n", line.formatted("quorumgate rules apply $FILE"), "");
+    void applyDoesNotPromptWhenNonInteractive(String line) throws Exception {
+        Cli.Result result = applyInTerminal("rules: []\n", line.formatted("quorumgate rules apply $FILE"), "");
 
         assertThat(result.exitCode()).as("%s", result).isZero();
-        assertThat(rules()).isEqualTo("rules: []\n");
+        assertThat(fetchRules()).isEqualTo("rules: []\n");
     }
 
-    private static Cli.Result edit(String editor, String typed) throws Exception {
-        return cli.with("EDITOR", editor).runInTerminal("quorumgate rules edit", typed);
+    private static Cli.Result editInTerminal(String editor, String input) throws Exception {
+        return cli.withEnv("EDITOR", editor).runInTerminal("quorumgate rules edit", input);
     }
 
-    private Cli.Result apply(String text, String line, String typed) throws Exception {
-        return cli.with(
+    private Cli.Result applyInTerminal(String text, String line, String input) throws Exception {
+        return cli.withEnv(
                         "FILE",
                         Files.writeString(directory.resolve("rules.yml"), text).toString())
-                .runInTerminal(line, typed);
+                .runInTerminal(line, input);
     }
 
-    private static String rules() throws Exception {
-        return cli.require("rules", "get").out();
+    private static String fetchRules() throws Exception {
+        return cli.runChecked("rules", "get").out();
     }
 
     private static Path savedFile(Cli.Result result) {
-        return fileAfter("saved in ", result);
+        return parsePathAfter("saved in ", result);
     }
 
-    private static Path fileAfter(String words, Cli.Result result) {
-        Matcher file = Pattern.compile(words + "(\\S+)").matcher(result.out());
+    private static Path parsePathAfter(String prefix, Cli.Result result) {
+        Matcher file = Pattern.compile(prefix + "(\\S+)").matcher(result.out());
         assertThat(file.find()).as("%s", result).isTrue();
         return Path.of(file.group(1));
     }

@@ -30,22 +30,22 @@ class RulesTest {
             """;
 
     @Test
-    void allNodesGiveTheSameAnswersAfterTheLeaderIsKilled(TestRun run) throws Exception {
+    void allNodesEnforceRulesAfterLeaderIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         cluster.cli().applyRules(RULES);
-        assertAnswers(cluster);
+        assertRulesEnforced(cluster);
         ClusterNode leader = cluster.leader();
         assertThat(leader.gateway().push("/job/pods", "pod_metric 1\n").status())
                 .isEqualTo(200);
 
         leader.kill();
         ClusterNode next = cluster.leader();
-        assertAnswers(cluster);
-        next.log().awaitSaying("action=expire");
+        assertRulesEnforced(cluster);
+        next.log().awaitMessage("action=expire");
         leader.start();
         cluster.awaitAllReady();
 
-        assertAnswers(cluster);
+        assertRulesEnforced(cluster);
         assertThat(cluster.awaitEqualStates().text())
                 .contains("push_time_seconds{instance=\"\",job=\"pods\"}")
                 .doesNotContain("pod_metric");
@@ -56,7 +56,7 @@ class RulesTest {
 
     @Tag("long")
     @Test
-    void anOperatorPreviewsAppliesAndBacksUpRules(TestRun run) throws Exception {
+    void cliPreviewsAppliesAndBacksUpRules(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.leader();
         Cli cli = cluster.cli();
@@ -65,45 +65,45 @@ class RulesTest {
                 run.directory("files").resolve("rules.yml"), RULES.replace("\n", "\r\n"), StandardCharsets.UTF_16);
 
         assertThat(cli.run("rules", "apply", file + ".missing").exitCode()).isEqualTo(3);
-        Cli.Result wrong = cli.runWith(RULES.replace("max_groups", "max_group"), "rules", "apply", "-");
-        assertThat(wrong.exitCode()).isEqualTo(2);
-        assertThat(wrong.err()).contains(":3:28: 'max_group' is unknown");
-        assertThat(cli.require("rules", "diff", file.toString()).out())
+        Cli.Result invalid = cli.runWithInput(RULES.replace("max_groups", "max_group"), "rules", "apply", "-");
+        assertThat(invalid.exitCode()).isEqualTo(2);
+        assertThat(invalid.err()).contains(":3:28: 'max_group' is unknown");
+        assertThat(cli.runChecked("rules", "diff", file.toString()).out())
                 .contains("-rules: []\n+rules:")
                 .containsPattern("denied +\\{job=\"payroll\"}");
         String lockout = "access: [{user: ann, may: push}]";
-        Cli.Result tried = cli.runWith(lockout, "rules", "apply", "-", "--dry-run");
-        assertThat(tried.exitCode()).isZero();
-        assertThat(tried.err()).contains("\"ann\" cannot authenticate", "no user may scrape", "needs --yes");
-        assertThat(cli.runWith(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
-        assertThat(cli.runWith(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
-        assertThat(cli.require("rules", "get").out()).isEqualTo("rules: []\n");
-        cli.require("rules", "apply", file.toString(), "--if-version=0");
-        Cli.Result stale = cli.runWith("rules: []", "rules", "apply", "-", "--if-version=0");
+        Cli.Result dryRun = cli.runWithInput(lockout, "rules", "apply", "-", "--dry-run");
+        assertThat(dryRun.exitCode()).isZero();
+        assertThat(dryRun.err()).contains("\"ann\" cannot authenticate", "no user may scrape", "needs --yes");
+        assertThat(cli.runWithInput(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
+        assertThat(cli.runWithInput(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
+        assertThat(cli.runChecked("rules", "get").out()).isEqualTo("rules: []\n");
+        cli.runChecked("rules", "apply", file.toString(), "--if-version=0");
+        Cli.Result stale = cli.runWithInput("rules: []", "rules", "apply", "-", "--if-version=0");
         assertThat(stale.exitCode()).isEqualTo(6);
         assertThat(stale.err()).contains("not at version 0");
-        assertAnswers(cluster);
-        assertThat(cli.require("group", "get", "--job=payroll").out()).contains("\\u001b[2J");
+        assertRulesEnforced(cluster);
+        assertThat(cli.runChecked("group", "get", "--job=payroll").out()).contains("\\u001b[2J");
 
         Path backup = file.resolveSibling("backup.qgb");
-        cli.require("backup", "save", backup.toString());
-        cli.require("group", "delete", "--match={job=\"payroll\"}");
+        cli.runChecked("backup", "save", backup.toString());
+        cli.runChecked("group", "delete", "--match={job=\"payroll\"}");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
                 .isEqualTo("rw-------");
         for (String action : List.of("rules", "backup", "delete")) {
-            node.log().awaitSaying("action=" + action + " user=(anonymous) source=127.0.0.1:");
+            node.log().awaitMessage("action=" + action + " user=(anonymous) source=127.0.0.1:");
         }
         node.kill();
         Files.move(node.storage(), file.resolveSibling("lost"));
         cluster.restore(node, backup);
         node.start();
         cluster.awaitAllReady();
-        assertThat(cli.require("rules", "get").out()).isEqualTo(RULES);
-        assertAnswers(cluster);
+        assertThat(cli.runChecked("rules", "get").out()).isEqualTo(RULES);
+        assertRulesEnforced(cluster);
     }
 
-    private static void assertAnswers(TestCluster cluster) throws Exception {
-        for (ClusterNode node : cluster.running()) {
+    private static void assertRulesEnforced(TestCluster cluster) throws Exception {
+        for (ClusterNode node : cluster.runningNodes()) {
             Gateway gateway = node.gateway();
             assertThat(gateway.pushWithKey("/job/etl", "rows_total 7\n", "once", Duration.ofMinutes(1))
                             .status())

@@ -12,7 +12,7 @@ import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushCommands;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.StateView;
@@ -55,12 +55,12 @@ public final class SampleJobs {
     /**
      * Starts a cluster with the sample jobs, and waits until all nodes are ready.
      *
-     * @param moreGroups the number of extra groups, spread over the jobs {@code fleet-0}, {@code fleet-1} and so on,
+     * @param extraGroups the number of extra groups, spread over the jobs {@code fleet-0}, {@code fleet-1} and so on,
      *     with 300 instances each
      */
-    public static TestCluster start(TestRun run, TestCluster.Builder builder, int moreGroups) throws Exception {
+    public static TestCluster start(TestRun run, TestCluster.Builder builder, int extraGroups) throws Exception {
         SampleJobs jobs = new SampleJobs();
-        jobs.pushAll(moreGroups);
+        jobs.addPushHistory(extraGroups);
         return jobs.start(run, builder);
     }
 
@@ -71,15 +71,15 @@ public final class SampleJobs {
      */
     public static TestCluster startWithRuns(TestRun run, TestCluster.Builder builder) throws Exception {
         SampleJobs jobs = new SampleJobs();
-        jobs.pushAll(0);
-        jobs.reportRuns();
+        jobs.addPushHistory(0);
+        jobs.addRunHistory();
         return jobs.start(run, builder);
     }
 
     private TestCluster start(TestRun run, TestCluster.Builder builder) throws Exception {
-        Path backup = save(Files.createTempDirectory(run.directory("past"), "jobs"));
+        Path backup = writeBackup(Files.createTempDirectory(run.directory("past"), "jobs"));
         TestCluster cluster = builder.build();
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             cluster.restore(node, backup);
         }
         cluster.startAll();
@@ -87,7 +87,7 @@ public final class SampleJobs {
         return cluster;
     }
 
-    private void pushAll(int moreGroups) throws Exception {
+    private void addPushHistory(int extraGroups) throws Exception {
         for (int hours = HOURS; hours >= 0; hours--) {
             if (hours % 24 == 6) {
                 push(hours, "backup", "db-1", "backup_bytes 91824719824\nbackup_duration_seconds 412\n");
@@ -98,7 +98,7 @@ public final class SampleJobs {
             }
             push(hours, "cleanup", "web-17", "files_removed{folder=\"uploads\"} 12\n");
         }
-        for (int i = 0; i < moreGroups; i++) {
+        for (int i = 0; i < extraGroups; i++) {
             push(
                     0,
                     "fleet-" + i / GROUPS_PER_JOB,
@@ -107,9 +107,9 @@ public final class SampleJobs {
         }
     }
 
-    private void reportRuns() throws Exception {
+    private void addRunHistory() throws Exception {
         OffsetDateTime night = now.minus(Duration.ofHours(5)).atOffset(ZoneOffset.UTC);
-        add(Duration.ofHours(HOURS + 1), new Command.SetRules(RulesParser.parse("""
+        addCommand(Duration.ofHours(HOURS + 1), new Command.SetRules(RulesParser.parse("""
                 rules:
                   - {match: '{job="db-dump"}', schedule: '%d %d * * *', expire_after: 7d}
                   - {match: '{job="sync-prices"}', failed_when: 'sync_success == 0'}
@@ -143,7 +143,7 @@ public final class SampleJobs {
     private void ping(int hoursAgo, String job, int minutes, int exitCode, String output) {
         GroupingKey key = GroupingKey.ofJob(job);
         Duration start = Duration.ofHours(hoursAgo);
-        add(
+        addCommand(
                 start,
                 new Command.Ping(
                         key,
@@ -157,7 +157,7 @@ public final class SampleJobs {
                         true,
                         StoreLimits.UNLIMITED,
                         SOURCE));
-        add(
+        addCommand(
                 start.minusMinutes(minutes),
                 new Command.Ping(
                         key,
@@ -176,46 +176,46 @@ public final class SampleJobs {
     private void push(int hoursAgo, String job, String instance, String text) throws Exception {
         List<PushedFamily> families =
                 PushBody.of(text.getBytes(StandardCharsets.UTF_8)).parse("", NameRules.LEGACY);
-        Command push = PushCommands.command(
+        Command push = PushCommands.buildCommand(
                 GroupingKey.of(Map.of("job", job, "instance", instance)),
                 families,
                 Command.Scope.GROUP,
-                PushRules.CHECKED,
+                PushPolicy.CHECKED,
                 SOURCE);
-        add(Duration.ofHours(hoursAgo), push);
+        addCommand(Duration.ofHours(hoursAgo), push);
     }
 
-    private void add(Duration ago, Command command) {
+    private void addCommand(Duration ago, Command command) {
         commands.computeIfAbsent(now.minus(ago), time -> new ArrayList<>()).add(command);
     }
 
-    private StateView applyAll() {
-        StateView groups = StateView.EMPTY;
+    private StateView applyCommands() {
+        StateView view = StateView.EMPTY;
         for (Map.Entry<Instant, List<Command>> entry : commands.entrySet()) {
             long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, entry.getKey());
             for (Command command : entry.getValue()) {
-                groups = CommandExecutor.apply(
-                                groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)))
+                view = CommandExecutor.apply(
+                                view, new Batch(view.position().appliedIndex() + 1, nanos, List.of(command)))
                         .next();
             }
         }
-        return groups;
+        return view;
     }
 
-    private Path save(Path directory) throws IOException {
-        StateView groups = applyAll();
+    private Path writeBackup(Path directory) throws IOException {
+        StateView view = applyCommands();
         Path checkpoint = directory.resolve("checkpoint");
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             store.load();
-            store.checkpoint(groups, 1, checkpoint);
+            store.checkpoint(view, 1, checkpoint);
         }
-        StateView.Position at = groups.position();
+        StateView.Position position = view.position();
         BackupManifest manifest = new BackupManifest(
                 CLUSTER,
                 "n1",
-                new BackupManifest.Position(1, at.appliedIndex(), at.sequence(), at.timeNanos(), at.stateHash()),
-                groups.byKey().size(),
-                groups.seriesCount(),
+                new BackupManifest.Position(1, position.appliedIndex(), position.sequence(), position.timeNanos(), position.stateHash()),
+                view.byKey().size(),
+                view.seriesCount(),
                 now,
                 "test",
                 GroupStore.FORMAT_VERSION,
@@ -225,7 +225,7 @@ public final class SampleJobs {
                 ReadOnlyStore store = ReadOnlyStore.open(checkpoint, checkpoint)) {
             BackupWriter writer = new BackupWriter(out, manifest);
             while (store.next()) {
-                writer.record(store.key(), store.value());
+                writer.addRecord(store.key(), store.value());
             }
             writer.finish();
         }

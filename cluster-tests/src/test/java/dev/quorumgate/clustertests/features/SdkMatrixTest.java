@@ -49,11 +49,11 @@ class SdkMatrixTest {
     /**
      * The runs of a sender with delta temporality and no instance ID can be distinguished only by the gap between them.
      */
-    private static final Duration BETWEEN_RUNS = Duration.ofSeconds(151);
+    private static final Duration RUN_GAP = Duration.ofSeconds(151);
 
-    private final Map<String, Double> truth = new TreeMap<>();
+    private final Map<String, Double> expected = new TreeMap<>();
 
-    private record Row(String language, String temporality, String resource, String route) {
+    private record SenderConfig(String language, String temporality, String resource, String route) {
         String job() {
             return String.join("-", language, temporality, resource, route);
         }
@@ -61,7 +61,7 @@ class SdkMatrixTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void eachCellHasItsTrueValue(TestRun run) throws Exception {
+    void scrapeMatchesRecordedValuesForEverySdkConfiguration(TestRun run) throws Exception {
         String revision = System.getProperty("sdks.build", "");
         TestCluster cluster = run.cluster()
                 .nodes(1)
@@ -74,29 +74,29 @@ class SdkMatrixTest {
         List<NodeProcess> collectors = new ArrayList<>();
         Map<String, String> routes = new TreeMap<>(Map.of("direct", gateway.url()));
         for (String route : List.of("batching", "splitting")) {
-            String address = "127.0.0.1:" + FreePorts.take();
-            collectors.add(collector(run, route, address, gateway));
+            String address = "127.0.0.1:" + FreePorts.allocate();
+            collectors.add(startCollector(run, route, address, gateway));
             routes.put(route, "http://" + address);
         }
-        List<Row> rows = Stream.of("java", "python", "node")
+        List<SenderConfig> senders = Stream.of("java", "python", "node")
                 .flatMap(language -> Stream.of("cumulative", "delta")
                         .flatMap(temporality -> Stream.of("default", "custom")
                                 .flatMap(resource -> routes.keySet().stream()
-                                        .map(route -> new Row(language, temporality, resource, route)))))
+                                        .map(route -> new SenderConfig(language, temporality, resource, route)))))
                 .toList();
 
-        Map<Row, Instant> ended = new HashMap<>();
-        for (Row row : rows) {
-            copy(row, Objects.requireNonNull(routes.get(row.route)), "dropped", "orders");
-            ended.put(row, Instant.now());
+        Map<SenderConfig, Instant> endTimes = new HashMap<>();
+        for (SenderConfig sender : senders) {
+            runSender(sender, Objects.requireNonNull(routes.get(sender.route)), "dropped", "orders");
+            endTimes.put(sender, Instant.now());
         }
-        truth.keySet().removeIf(series -> series.startsWith(GAUGE));
-        for (Row row : rows) {
+        expected.keySet().removeIf(series -> series.startsWith(GAUGE));
+        for (SenderConfig sender : senders) {
             Awaitility.await()
-                    .atMost(BETWEEN_RUNS.multipliedBy(2))
+                    .atMost(RUN_GAP.multipliedBy(2))
                     .until(() -> Instant.now()
-                            .isAfter(Objects.requireNonNull(ended.get(row)).plus(BETWEEN_RUNS)));
-            copy(row, Objects.requireNonNull(routes.get(row.route)), "orders", "users", "invoices");
+                            .isAfter(Objects.requireNonNull(endTimes.get(sender)).plus(RUN_GAP)));
+            runSender(sender, Objects.requireNonNull(routes.get(sender.route)), "orders", "users", "invoices");
         }
         for (NodeProcess collector : collectors) {
             assertThat(collector.stop()).as("it has sent its queue").isZero();
@@ -104,38 +104,38 @@ class SdkMatrixTest {
 
         Map<String, Double> scraped =
                 Exposition.parse(gateway.scrapePushed().text()).samples();
-        List<String> wrong = rows.stream()
-                .flatMap(row -> METRICS.stream()
-                        .filter(metric -> cell(truth, row, metric).isEmpty()
-                                || !cell(scraped, row, metric).equals(cell(truth, row, metric)))
+        List<String> mismatches = senders.stream()
+                .flatMap(sender -> METRICS.stream()
+                        .filter(metric -> selectSamples(expected, sender, metric).isEmpty()
+                                || !selectSamples(scraped, sender, metric).equals(selectSamples(expected, sender, metric)))
                         .map(metric -> "%s %s: %s instead of %s"
                                 .formatted(
-                                        row.job(),
+                                        sender.job(),
                                         metric,
-                                        cell(scraped, row, metric).values(),
-                                        cell(truth, row, metric).values())))
+                                        selectSamples(scraped, sender, metric).values(),
+                                        selectSamples(expected, sender, metric).values())))
                 .toList();
-        wrong.forEach(run::note);
-        assertThat(wrong)
-                .as("%d wrong cells of %d", wrong.size(), rows.size() * METRICS.size())
+        mismatches.forEach(run::logNote);
+        assertThat(mismatches)
+                .as("%d wrong cells of %d", mismatches.size(), senders.size() * METRICS.size())
                 .isEmpty();
     }
 
-    private void copy(Row row, String endpoint, String... tables) throws Exception {
+    private void runSender(SenderConfig sender, String endpoint, String... tables) throws Exception {
         Shell.Result result = Shell.run(
-                Stream.concat(ClientTools.exporter(row.language, "Tables").stream(), Stream.of(tables))
+                Stream.concat(ClientTools.otlpExporterCommand(sender.language, "Tables").stream(), Stream.of(tables))
                         .toList(),
                 Map.of(
                         "RESOURCE",
-                        row.resource,
+                        sender.resource,
                         "OTEL_SERVICE_NAME",
-                        row.job(),
+                        sender.job(),
                         "OTEL_EXPORTER_OTLP_ENDPOINT",
                         endpoint,
                         "OTEL_EXPORTER_OTLP_PROTOCOL",
                         "http/protobuf",
                         "OTEL_EXPORTER_OTLP_METRICS_TEMPORALITY_PREFERENCE",
-                        row.temporality),
+                        sender.temporality),
                 "");
         assertThat(result.succeeded()).as(result.output()).isTrue();
         Pattern.compile("(?m)^(\\w+) (\\S+) (\\d+)$")
@@ -143,23 +143,23 @@ class SdkMatrixTest {
                 .results()
                 .forEach(line -> {
                     String table = line.group(2).equals("-") ? "" : ",table=\"" + line.group(2) + "\"";
-                    truth.merge(
-                            "%s{instance=\"\",job=\"%s\"%s}".formatted(line.group(1), row.job(), table),
+                    expected.merge(
+                            "%s{instance=\"\",job=\"%s\"%s}".formatted(line.group(1), sender.job(), table),
                             Double.valueOf(line.group(3)),
                             Double::sum);
                 });
     }
 
-    private static Map<String, Double> cell(Map<String, Double> all, Row row, String metric) {
-        Map<String, Double> cell = new TreeMap<>(all);
-        cell.keySet()
-                .removeIf(Pattern.compile(metric + "\\{.*job=\"" + row.job() + "\".*")
+    private static Map<String, Double> selectSamples(Map<String, Double> samples, SenderConfig sender, String metric) {
+        Map<String, Double> selected = new TreeMap<>(samples);
+        selected.keySet()
+                .removeIf(Pattern.compile(metric + "\\{.*job=\"" + sender.job() + "\".*")
                         .asMatchPredicate()
                         .negate());
-        return cell;
+        return selected;
     }
 
-    private static NodeProcess collector(TestRun run, String route, String address, Gateway gateway) throws Exception {
+    private static NodeProcess startCollector(TestRun run, String route, String address, Gateway gateway) throws Exception {
         String manual = Files.readString(Build.root().resolve("docs/opentelemetry.md"))
                 .split("# Behind a Collector\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
@@ -167,7 +167,7 @@ class SdkMatrixTest {
         Path configuration = Files.writeString(
                 run.directory(route).resolve("collector.yml"),
                 manual.replace("localhost:4318", address)
-                        .replace("localhost:4317", "127.0.0.1:" + FreePorts.take())
+                        .replace("localhost:4317", "127.0.0.1:" + FreePorts.allocate())
                         .replace("http://gateway:9091", gateway.url())
                         .replace(
                                 "batch: {}",
@@ -175,7 +175,7 @@ class SdkMatrixTest {
                                         ? "batch: {send_batch_size: 2, send_batch_max_size: 2}"
                                         : "batch: {timeout: 10s}"));
         NodeProcess collector =
-                run.process(route, List.of(ClientTools.peer("otelcol").toString(), "--config=" + configuration));
+                run.newProcess(route, List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration));
         collector.start();
         Awaitility.await("the Collector listens")
                 .atMost(Duration.ofMinutes(1))

@@ -47,7 +47,7 @@ public final class Build {
     }
 
     private static Path nodeJar(Path target) {
-        List<Path> jars = list(target, "quorumgate-node-*.jar");
+        List<Path> jars = listFiles(target, "quorumgate-node-*.jar");
         if (jars.size() != 1 || !Files.isDirectory(target.resolve("lib"))) {
             throw new IllegalStateException("expected one quorumgate-node-*.jar and lib in " + target + ", found "
                     + jars + "; run 'mvn -pl proto,node package -DskipTests' first");
@@ -63,7 +63,7 @@ public final class Build {
         Path published = jar.resolveSibling("quorumgate-node.jar");
         try {
             // A needless copy would make the scripts rebuild their class archives.
-            if (!Files.exists(published) || Files.getLastModifiedTime(published).compareTo(nodeJarTime()) < 0) {
+            if (!Files.exists(published) || Files.getLastModifiedTime(published).compareTo(nodeJarModifiedTime()) < 0) {
                 Files.copy(jar, published, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
@@ -71,7 +71,7 @@ public final class Build {
         }
     }
 
-    static FileTime nodeJarTime() {
+    static FileTime nodeJarModifiedTime() {
         try {
             return Files.getLastModifiedTime(nodeJar());
         } catch (IOException e) {
@@ -79,7 +79,7 @@ public final class Build {
         }
     }
 
-    private static List<Path> list(Path directory, String glob) {
+    private static List<Path> listFiles(Path directory, String glob) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> directory
                             .getFileSystem()

@@ -27,26 +27,26 @@ public final class Certificates {
     }
 
     /** Creates a CA and a valid certificate for each name. The names use the syntax of {@code scripts/test-ca}. */
-    public static Certificates make(Path directory, String... names) throws IOException, InterruptedException {
+    public static Certificates create(Path directory, String... names) throws IOException, InterruptedException {
         Certificates certificates = new Certificates(directory);
-        certificates.add(DAYS, names);
+        certificates.issue(DAYS, names);
         return certificates;
     }
 
     /** Issues or reissues certificates from this CA. A negative {@code days} produces expired certificates. */
-    public void add(int days, String... names) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("openssl"), "skipped: the program 'openssl' is missing");
+    public void issue(int days, String... names) throws IOException, InterruptedException {
+        assumeTrue(Shell.isOnPath("openssl"), "skipped: the program 'openssl' is missing");
         List<String> command = new ArrayList<>(
                 List.of(Build.root().resolve("scripts/test-ca").toString(), "--days=" + days, directory.toString()));
         command.addAll(Arrays.asList(names));
-        Shell.require(command);
+        Shell.runChecked(command);
     }
 
     /**
      * Reissues a certificate with the same key and names, and the given expiry time. Calls OpenSSL directly, because
      * {@code scripts/test-ca} supports only whole days.
      */
-    public void endAt(String name, Instant end) throws IOException, InterruptedException {
+    public void reissueWithExpiry(String name, Instant expiry) throws IOException, InterruptedException {
         Files.writeString(directory.resolve("index"), "");
         Files.writeString(directory.resolve("ca.cnf"), """
                 [short]
@@ -66,8 +66,8 @@ public final class Certificates {
                 mv short.crt "$2.crt"
                 """;
         String date =
-                DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT).format(end.atOffset(ZoneOffset.UTC));
-        Shell.require(List.of("sh", "-ec", script, "sh", directory.toString(), name, date));
+                DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT).format(expiry.atOffset(ZoneOffset.UTC));
+        Shell.runChecked(List.of("sh", "-ec", script, "sh", directory.toString(), name, date));
     }
 
     public Path ca() {

@@ -20,12 +20,12 @@ public final class ClassArchive {
     private ClassArchive() {}
 
     /** Returns the JVM options that enable the archive, and creates the archive if necessary. */
-    public static synchronized List<String> options() {
+    public static synchronized List<String> jvmOptions() {
         if (options == null) {
             try {
                 // A JVM that cannot use the archive must start without a warning, because tests check the node's
                 // output.
-                options = List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + make(), "-Xlog:cds*=off:stderr");
+                options = List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + createIfMissing(), "-Xlog:cds*=off:stderr");
             } catch (IOException e) {
                 throw new IllegalStateException("cannot make a class archive of the node", e);
             } catch (InterruptedException e) {
@@ -36,9 +36,9 @@ public final class ClassArchive {
         return options;
     }
 
-    private static Path make() throws IOException, InterruptedException {
+    private static Path createIfMissing() throws IOException, InterruptedException {
         Path directory = Build.target().resolve("class-archive");
-        Path archive = directory.resolve("node-" + Build.nodeJarTime().toMillis() + "-" + Runtime.version() + ".jsa");
+        Path archive = directory.resolve("node-" + Build.nodeJarModifiedTime().toMillis() + "-" + Runtime.version() + ".jsa");
         if (Files.exists(archive)) {
             return archive;
         }
@@ -48,7 +48,7 @@ public final class ClassArchive {
         List<String> command = new ArrayList<>(
                 JavaCommand.of(directory, List.of("-XX:ArchiveClassesAtExit=" + unfinished), Build.nodeClassPath()));
         command.addAll(List.of(TRAINING_RUN, directory.resolve("data").toString(), "0"));
-        Shell.require(command);
+        Shell.runChecked(command);
         return Files.move(unfinished, archive, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -19,11 +19,11 @@ public final class Cli {
     /** The default command timeout, which allows for slow startup on a busy machine. */
     public static final String TIMEOUT = "60s";
 
-    private final Path temporary;
+    private final Path tempDir;
     private final Map<String, String> environment;
 
-    private Cli(Path temporary, Map<String, String> environment) {
-        this.temporary = temporary;
+    private Cli(Path tempDir, Map<String, String> environment) {
+        this.tempDir = tempDir;
         this.environment = Map.copyOf(environment);
     }
 
@@ -53,46 +53,46 @@ public final class Cli {
      */
     public static Cli of(TestRun run, List<String> endpoints) {
         return new Cli(
-                run.temporary("cli"),
+                run.tempDirectory("cli"),
                 endpoints.isEmpty()
                         ? Map.of()
                         : Map.of("QUORUMGATE_ENDPOINTS", String.join(",", endpoints), "QUORUMGATE_TIMEOUT", TIMEOUT));
     }
 
     /** Returns a copy of this CLI with an additional environment variable. */
-    public Cli with(String variable, String value) {
-        Map<String, String> more = new HashMap<>(environment);
-        more.put(variable, value);
-        return new Cli(temporary, more);
+    public Cli withEnv(String variable, String value) {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put(variable, value);
+        return new Cli(tempDir, variables);
     }
 
     /** Runs a command without checking its exit code. */
     public Result run(String... arguments) throws IOException, InterruptedException {
-        return runWith("", arguments);
+        return runWithInput("", arguments);
     }
 
     /** Runs a command with the given standard input. */
-    public Result runWith(String input, String... arguments) throws IOException, InterruptedException {
-        return execute(command(arguments), input);
+    public Result runWithInput(String input, String... arguments) throws IOException, InterruptedException {
+        return execute(buildCommand(arguments), input);
     }
 
     /**
      * Runs a shell command, which may call {@code quorumgate}, in a pseudo-terminal. All output is in
      * {@link Result#out}.
      *
-     * @param typed the user's keyboard input
+     * @param input the user's keyboard input
      */
-    public Result runInTerminal(String line, String typed) throws IOException, InterruptedException {
-        String function = command().stream()
+    public Result runInTerminal(String line, String input) throws IOException, InterruptedException {
+        String function = buildCommand().stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" ", "quorumgate() { ", " \"$@\"; }; "));
-        return with("SHELL", "/bin/bash").execute(List.of("script", "-qec", function + line, "/dev/null"), typed);
+        return withEnv("SHELL", "/bin/bash").execute(List.of("script", "-qec", function + line, "/dev/null"), input);
     }
 
     /** Returns the full command line for the arguments, without the environment. */
-    public List<String> command(String... arguments) throws IOException, InterruptedException {
+    public List<String> buildCommand(String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(JavaCommand.of(temporary, ClassArchive.options(), Build.nodeClassPath()));
+                new ArrayList<>(JavaCommand.of(tempDir, ClassArchive.jvmOptions(), Build.nodeClassPath()));
         command.add(QuorumgateProgram.MAIN_CLASS);
         command.addAll(List.of(arguments));
         return command;
@@ -107,7 +107,7 @@ public final class Cli {
     }
 
     /** Runs a command, and throws if its exit code is not 0. */
-    public Result require(String... arguments) throws IOException, InterruptedException {
+    public Result runChecked(String... arguments) throws IOException, InterruptedException {
         Result result = run(arguments);
         if (result.exitCode() != 0) {
             throw new IOException("quorumgate " + String.join(" ", arguments) + " ended with " + result);
@@ -117,7 +117,7 @@ public final class Cli {
 
     /** Applies a rules document, and throws if the command fails. */
     public Result applyRules(String yaml) throws IOException, InterruptedException {
-        Result result = runWith(yaml, "rules", "apply", "-");
+        Result result = runWithInput(yaml, "rules", "apply", "-");
         if (result.exitCode() != 0) {
             throw new IOException("quorumgate rules apply ended with " + result);
         }

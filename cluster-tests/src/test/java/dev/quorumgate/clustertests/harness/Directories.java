@@ -29,12 +29,12 @@ public final class Directories {
     /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) {
         // A process that has just been stopped may still create or delete files.
-        Waiting.until(directory + " is gone", () -> {
+        Await.until(directory + " is gone", () -> {
             try (Stream<Path> files = Files.walk(directory)) {
                 List<Path> deepestFirst =
                         files.sorted(Comparator.reverseOrder()).toList();
-                for (Path each : deepestFirst) {
-                    Files.deleteIfExists(each);
+                for (Path path : deepestFirst) {
+                    Files.deleteIfExists(path);
                 }
             } catch (NoSuchFileException | UncheckedIOException | DirectoryNotEmptyException e) {
                 return !Files.exists(directory);
@@ -54,9 +54,9 @@ public final class Directories {
         }
         try {
             for (String mount : Files.readAllLines(mounts)) {
-                String place = mount.split(" ", -1)[1];
-                if (place.startsWith(directory + "/")) {
-                    Shell.require(List.of("umount", place));
+                String mountPoint = mount.split(" ", -1)[1];
+                if (mountPoint.startsWith(directory + "/")) {
+                    Shell.runChecked(List.of("umount", mountPoint));
                 }
             }
         } catch (IOException e) {
@@ -67,14 +67,14 @@ public final class Directories {
     }
 
     /** Deletes a directory's contents but not the directory, which may be a mount point. */
-    public static void empty(Path directory) throws IOException {
+    public static void deleteContents(Path directory) throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
             children.toList().forEach(Directories::delete);
         }
     }
 
     /** Lists all files under a directory, skipping files that a running node deletes or renames concurrently. */
-    public static List<Path> filesBelow(Path directory) throws IOException {
+    public static List<Path> listRecursively(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override

@@ -17,8 +17,8 @@ public record Exposition(Map<String, Double> samples) {
     public static Exposition parse(String text) {
         Map<String, Double> samples = new LinkedHashMap<>();
         text.lines().filter(line -> !line.startsWith("#")).forEach(line -> {
-            int blank = line.lastIndexOf(' ');
-            if (blank < 0 || samples.put(line.substring(0, blank), number(line.substring(blank + 1))) != null) {
+            int space = line.lastIndexOf(' ');
+            if (space < 0 || samples.put(line.substring(0, space), parseValue(line.substring(space + 1))) != null) {
                 throw new IllegalArgumentException("not a sample, or a second one of its series: '" + line + "'");
             }
         });
@@ -40,13 +40,13 @@ public record Exposition(Map<String, Double> samples) {
                 .filter(sample ->
                         sample.getKey().equals(metric) || sample.getKey().startsWith(metric + "{"))
                 .map(Map.Entry::getValue)
-                .reduce((one, other) -> {
+                .reduce((first, second) -> {
                     throw new IllegalArgumentException(metric + " has several series");
                 })
                 .orElseThrow(() -> new IllegalArgumentException("no metric '" + metric + "'"));
     }
 
-    public static double number(String text) {
+    public static double parseValue(String text) {
         return switch (text) {
             case "+Inf" -> Double.POSITIVE_INFINITY;
             case "-Inf" -> Double.NEGATIVE_INFINITY;

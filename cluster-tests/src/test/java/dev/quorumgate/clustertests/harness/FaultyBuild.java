@@ -14,16 +14,16 @@ import javax.tools.ToolProvider;
 /** Quorumgate with an injected bug: a patched copy of {@code CommandExecutor} comes first on the class path. */
 public final class FaultyBuild implements Program {
     private static final String SOURCE = "node/src/main/java/dev/quorumgate/state/apply/CommandExecutor.java";
-    private static final String APPLY = "public static Transition apply(";
+    private static final String APPLY = "public static StateTransition apply(";
     private static final String WRAPPER = """
-            public static Transition apply(Groups view, Batch batch) {
-                Transition step = applyCorrectly(view, batch);
-                Groups next = step.next();
+            public static StateTransition apply(StateView view, Batch batch) {
+                StateTransition step = applyCorrectly(view, batch);
+                StateView next = step.next();
                 %s
                 return step;
             }
 
-            private static Transition applyCorrectly(
+            private static StateTransition applyCorrectly(
             """;
 
     private final Path classes;
@@ -38,7 +38,7 @@ public final class FaultyBuild implements Program {
      * @param statements Java code to run after each log entry, which can use {@code view}, {@code batch} and the
      *     resulting state view {@code next}
      */
-    public static FaultyBuild with(TestRun run, String statements) throws IOException {
+    public static FaultyBuild compile(TestRun run, String statements) throws IOException {
         String source = Files.readString(Build.root().resolve(SOURCE));
         assertThat(source).containsOnlyOnce(APPLY);
         Path classes = run.directory("faulty");
@@ -46,7 +46,7 @@ public final class FaultyBuild implements Program {
                 classes.resolve("CommandExecutor.java"), source.replace(APPLY, WRAPPER.formatted(statements)));
         String classPath = Stream.concat(
                         Stream.of(Build.nodeJar()),
-                        Directories.filesBelow(Build.nodeJar().resolveSibling("lib")).stream())
+                        Directories.listRecursively(Build.nodeJar().resolveSibling("lib")).stream())
                 .map(Path::toString)
                 .collect(Collectors.joining(":"));
         assertThat(ToolProvider.getSystemJavaCompiler()
@@ -68,8 +68,8 @@ public final class FaultyBuild implements Program {
     }
 
     @Override
-    public List<String> command(Path temporary) {
-        return command(temporary, "serve");
+    public List<String> command(Path tempDir) {
+        return command(tempDir, "serve");
     }
 
     /** Runs a CLI command with the injected bug. */
@@ -78,9 +78,9 @@ public final class FaultyBuild implements Program {
         return new Cli.Result(outputs.exitCode(), outputs.out(), outputs.err());
     }
 
-    private List<String> command(Path temporary, String... arguments) {
+    private List<String> command(Path tempDir, String... arguments) {
         List<String> command =
-                new ArrayList<>(JavaCommand.of(temporary, List.of(), classes + ":" + Build.nodeClassPath()));
+                new ArrayList<>(JavaCommand.of(tempDir, List.of(), classes + ":" + Build.nodeClassPath()));
         command.add(QuorumgateProgram.MAIN_CLASS);
         command.addAll(List.of(arguments));
         return command;

@@ -13,14 +13,14 @@ public final class FreePorts {
     private static final int COUNT = 20_000;
 
     /** Starts at an offset derived from the PID, so that concurrent test runs use different ports. */
-    private static final AtomicInteger given =
+    private static final AtomicInteger nextOffset =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 331 % COUNT));
 
     private FreePorts() {}
 
-    public static int take() {
-        for (int tried = 0; tried < COUNT; tried++) {
-            int port = LOWEST + Math.floorMod(given.getAndIncrement(), COUNT);
+    public static int allocate() {
+        for (int attempt = 0; attempt < COUNT; attempt++) {
+            int port = LOWEST + Math.floorMod(nextOffset.getAndIncrement(), COUNT);
             try (ServerSocket probe = new ServerSocket(port)) {
                 return probe.getLocalPort();
             } catch (IOException e) {

@@ -21,7 +21,7 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /** Returns the JVM option that puts the unpacked library on the library path. */
-    static synchronized String option() {
+    static synchronized String jvmOption() {
         if (option == null) {
             option = "-Djava.library.path=" + unpack();
         }

@@ -6,10 +6,10 @@ import java.util.List;
 /** The network that connects the members of a test cluster. */
 public interface Network {
     /** Adds a node to the network, and returns its address. */
-    NodeAddress join(String node) throws IOException, InterruptedException;
+    NodeAddress addNode(String node) throws IOException, InterruptedException;
 
     /** Returns the address at which the other members reach a node. */
-    default NodeAddress advertised(String node, NodeAddress address) {
+    default NodeAddress advertisedAddress(String node, NodeAddress address) {
         return address;
     }
 
@@ -19,7 +19,7 @@ public interface Network {
     }
 
     /** Returns the flags that a node needs if its listen address differs from its advertised address. */
-    default List<String> flags(String node) {
+    default List<String> listenFlags(String node) {
         return List.of();
     }
 

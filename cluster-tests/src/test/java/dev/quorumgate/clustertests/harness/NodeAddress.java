@@ -6,7 +6,7 @@ import java.net.URI;
 public record NodeAddress(String host, int httpPort, int raftPort, int adminPort) {
     /** Returns a loopback address with free ports. */
     public static NodeAddress onLoopback() {
-        return new NodeAddress("127.0.0.1", FreePorts.take(), FreePorts.take(), FreePorts.take());
+        return new NodeAddress("127.0.0.1", FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
     }
 
     public String http() {
@@ -26,7 +26,7 @@ public record NodeAddress(String host, int httpPort, int raftPort, int adminPort
     }
 
     /** Formats this address as an entry of {@code --cluster.initial-members}. */
-    public String member(String name) {
+    public String toMemberSpec(String name) {
         return name + "=" + raft() + ":" + adminPort;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 /** A node's combined standard output and standard error, across restarts. */
 public final class NodeLog {
     private final Path file;
-    private volatile long beginOfLife;
+    private volatile long startupOffset;
 
     NodeLog(Path file) {
         this.file = file;
@@ -21,38 +21,38 @@ public final class NodeLog {
     }
 
     /** Records the offset at which the output of the next process begins. */
-    void beginLife() {
-        beginOfLife = read().length;
+    void recordStartup() {
+        startupOffset = read().length;
     }
 
     /** Returns all lines since the first startup. */
     public List<String> lines() {
-        return lines(read(), 0);
+        return decodeLines(read(), 0);
     }
 
     /** Returns the lines since the latest startup. */
-    public List<String> linesOfThisLife() {
-        return lines(read(), beginOfLife);
+    public List<String> linesSinceStartup() {
+        return decodeLines(read(), startupOffset);
     }
 
     /** Returns true if a line since the latest startup contains {@code text}. */
-    public boolean says(String text) {
-        return linesOfThisLife().stream().anyMatch(line -> line.contains(text));
+    public boolean contains(String text) {
+        return linesSinceStartup().stream().anyMatch(line -> line.contains(text));
     }
 
     /** Waits until a line since the latest startup contains {@code text}. */
-    public void awaitSaying(String text) {
-        Waiting.until(file.getFileName() + " says '" + text + "'", () -> says(text));
+    public void awaitMessage(String text) {
+        Await.until(file.getFileName() + " says '" + text + "'", () -> contains(text));
     }
 
     public List<String> lastLines(int count) {
-        List<String> all = lines();
-        return all.subList(Math.max(0, all.size() - count), all.size());
+        List<String> allLines = lines();
+        return allLines.subList(Math.max(0, allLines.size() - count), allLines.size());
     }
 
-    private static List<String> lines(byte[] bytes, long from) {
-        int begin = (int) from;
-        return new String(bytes, begin, bytes.length - begin, StandardCharsets.UTF_8)
+    private static List<String> decodeLines(byte[] bytes, long from) {
+        int offset = (int) from;
+        return new String(bytes, offset, bytes.length - offset, StandardCharsets.UTF_8)
                 .lines()
                 .toList();
     }

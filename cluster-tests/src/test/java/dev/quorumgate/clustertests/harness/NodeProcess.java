@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A restartable operating system process: a node, or another program that a test runs. */
 public final class NodeProcess {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long EXIT_TIMEOUT_SECONDS = 60;
 
     private final String name;
     private final List<String> command;
@@ -20,7 +20,7 @@ public final class NodeProcess {
     private @Nullable Process process;
 
     /** Kills the process if the test run is aborted, because a leftover process would disturb later tests. */
-    private @Nullable Thread endWithThisJvm;
+    private @Nullable Thread shutdownHook;
 
     NodeProcess(String name, List<String> command, Path log) {
         this.name = name;
@@ -37,7 +37,7 @@ public final class NodeProcess {
     }
 
     public long pid() {
-        return current().pid();
+        return requireProcess().pid();
     }
 
     public NodeLog log() {
@@ -48,31 +48,31 @@ public final class NodeProcess {
         if (isRunning()) {
             throw new IllegalStateException(this + " runs already");
         }
-        log.beginLife();
+        log.recordStartup();
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("QUORUMGATE_"));
         Process started = builder.start();
         process = started;
-        endWithThisJvm = new Thread(started::destroyForcibly);
-        Runtime.getRuntime().addShutdownHook(endWithThisJvm);
+        shutdownHook = new Thread(started::destroyForcibly);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** Kills the process and its descendants, such as nginx workers, with SIGKILL. */
     public void kill() throws InterruptedException {
-        Process killed = current();
+        Process killed = requireProcess();
         List<ProcessHandle> workers = killed.descendants().toList();
         killed.destroyForcibly();
         workers.forEach(ProcessHandle::destroyForcibly);
         awaitExit();
-        Waiting.until(
+        Await.until(
                 "what " + this + " has started is gone", () -> workers.stream().noneMatch(ProcessHandle::isAlive));
     }
 
     /** Sends SIGTERM without waiting for the process to exit. */
     public void terminate() {
-        current().destroy();
+        requireProcess().destroy();
     }
 
     /** Sends SIGTERM, waits for the process to exit, and returns the exit code. */
@@ -84,35 +84,35 @@ public final class NodeProcess {
     /** Sends SIGSTOP, and waits until all threads of the process have stopped. */
     public void pause() throws IOException, InterruptedException {
         assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "skipped: pausing a node needs /proc");
-        long pid = current().pid();
-        Shell.require(List.of("kill", "-STOP", Long.toString(pid)));
-        Waiting.until(this + " stands still", () -> allThreadsStopped(pid));
+        long pid = requireProcess().pid();
+        Shell.runChecked(List.of("kill", "-STOP", Long.toString(pid)));
+        Await.until(this + " stands still", () -> areAllThreadsStopped(pid));
     }
 
     /** Resumes a paused process with SIGCONT. */
     public void resume() throws IOException, InterruptedException {
-        Shell.require(List.of("kill", "-CONT", Long.toString(current().pid())));
+        Shell.runChecked(List.of("kill", "-CONT", Long.toString(requireProcess().pid())));
     }
 
     /** Waits for the process to exit, and returns the exit code, which is 137 after SIGKILL. */
     public int awaitExit() throws InterruptedException {
-        Process ending = current();
-        if (!ending.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(this + " has not ended after " + PATIENCE_SECONDS + " s");
+        Process exiting = requireProcess();
+        if (!exiting.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new IllegalStateException(this + " has not ended after " + EXIT_TIMEOUT_SECONDS + " s");
         }
-        forgetHook();
-        return ending.exitValue();
+        removeShutdownHook();
+        return exiting.exitValue();
     }
 
     public synchronized boolean isRunning() {
         return process != null && process.isAlive();
     }
 
-    public void end() throws InterruptedException {
+    public void killIfRunning() throws InterruptedException {
         if (isRunning()) {
             kill();
         }
-        forgetHook();
+        removeShutdownHook();
     }
 
     @Override
@@ -120,25 +120,25 @@ public final class NodeProcess {
         return name;
     }
 
-    private synchronized Process current() {
+    private synchronized Process requireProcess() {
         if (process == null) {
             throw new IllegalStateException(this + " was never started");
         }
         return process;
     }
 
-    private synchronized void forgetHook() {
-        if (endWithThisJvm != null) {
+    private synchronized void removeShutdownHook() {
+        if (shutdownHook != null) {
             try {
-                Runtime.getRuntime().removeShutdownHook(endWithThisJvm);
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException e) {
                 // the JVM is already shutting down
             }
-            endWithThisJvm = null;
+            shutdownHook = null;
         }
     }
 
-    private static boolean allThreadsStopped(long pid) {
+    private static boolean areAllThreadsStopped(long pid) {
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
             for (Path thread : threads.toList()) {
                 String stat = Files.readString(thread.resolve("stat"));

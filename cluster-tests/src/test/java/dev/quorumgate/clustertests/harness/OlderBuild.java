@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.harness;
 
-import dev.quorumgate.clustertests.harness.programs.Fetched;
+import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Runs {@code quorumgate serve} from an earlier revision of this repository. */
 public final class OlderBuild implements Program {
-    private static final Duration BUILDING_MAX = Duration.ofMinutes(15);
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     private final Path checkout;
 
@@ -29,19 +29,19 @@ public final class OlderBuild implements Program {
 
     static synchronized OlderBuild of(String revision, Path repository, Path builds, Map<String, String> environment)
             throws IOException, InterruptedException {
-        Fetched.require(
-                Shell.has("git") && Shell.has("mvn"),
+        Prerequisites.require(
+                Shell.isOnPath("git") && Shell.isOnPath("mvn"),
                 "revision " + revision + " needs the programs 'git' and 'mvn'",
                 environment);
         String root = repository.toString();
         Shell.Result commit =
                 Shell.run(List.of("git", "-C", root, "rev-parse", "--verify", "--quiet", revision + "^{commit}"));
-        Fetched.require(commit.succeeded(), "the history of '" + root + "' has no revision " + revision, environment);
+        Prerequisites.require(commit.succeeded(), "the history of '" + root + "' has no revision " + revision, environment);
         Path checkout = builds.resolve(commit.output().strip());
         if (!Files.exists(checkout)) {
             Path unfinished = checkout.resolveSibling("unfinished");
             Shell.Result built = build(root, revision, unfinished);
-            Fetched.require(
+            Prerequisites.require(
                     built.succeeded(),
                     "revision " + revision + " cannot be built here: " + built.output(),
                     environment);
@@ -61,7 +61,7 @@ public final class OlderBuild implements Program {
         String line = "set -o pipefail; git -C \"$1\" archive \"$2\" | tar -x -C \"$3\""
                 + " && mvn -B -q -f \"$3/pom.xml\" -Pquick,run"
                 + " -Dmaven.test.skip=true -Dspotless.skip -pl proto,node package";
-        return Shell.run(List.of("bash", "-c", line, "build", root, revision, directory.toString()), BUILDING_MAX);
+        return Shell.run(List.of("bash", "-c", line, "build", root, revision, directory.toString()), BUILD_TIMEOUT);
     }
 
     /** Returns the directory that contains the revision's files. */
@@ -75,8 +75,8 @@ public final class OlderBuild implements Program {
     }
 
     @Override
-    public List<String> command(Path temporary) {
-        List<String> command = new ArrayList<>(JavaCommand.of(temporary, List.of(), classPath()));
+    public List<String> command(Path tempDir) {
+        List<String> command = new ArrayList<>(JavaCommand.of(tempDir, List.of(), classPath()));
         command.addAll(List.of(QuorumgateProgram.MAIN_CLASS, "serve"));
         return command;
     }

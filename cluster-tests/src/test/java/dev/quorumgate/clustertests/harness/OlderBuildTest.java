@@ -17,11 +17,11 @@ class OlderBuildTest {
 
     @BeforeEach
     void requirePrograms() {
-        assumeTrue(Shell.has("git") && Shell.has("mvn"), "skipped: the program 'git' or 'mvn' is missing");
+        assumeTrue(Shell.isOnPath("git") && Shell.isOnPath("mvn"), "skipped: the program 'git' or 'mvn' is missing");
     }
 
     @Test
-    void aMissingRevisionSkipsTheTestOrFailsItInCi(@TempDir Path directory) {
+    void missingRevisionSkipsTestLocallyAndFailsInCi(@TempDir Path directory) {
         assertThatThrownBy(() -> OlderBuild.of("missing", directory, directory, Map.of()))
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("no revision missing");
@@ -32,10 +32,10 @@ class OlderBuildTest {
 
     /** The second call also verifies that the failed build was not cached. */
     @Test
-    void aFailedBuildSkipsTheTestOrFailsItInCi(@TempDir Path repository, @TempDir Path builds) throws Exception {
+    void failedBuildSkipsTestLocallyAndFailsInCi(@TempDir Path repository, @TempDir Path builds) throws Exception {
         String commitNothing = "cd \"$1\" && git init && git -c user.name=test -c user.email=test@example.org"
                 + " commit --allow-empty --no-gpg-sign --no-verify -m empty";
-        Shell.require(List.of("bash", "-c", commitNothing, "commit", repository.toString()));
+        Shell.runChecked(List.of("bash", "-c", commitNothing, "commit", repository.toString()));
 
         assertThatThrownBy(() -> OlderBuild.of("HEAD", repository, builds, Map.of()))
                 .isInstanceOf(TestAbortedException.class)

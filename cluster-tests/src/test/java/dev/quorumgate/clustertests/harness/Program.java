@@ -8,9 +8,9 @@ public interface Program {
     /**
      * Returns the command line, to which the caller appends the flags.
      *
-     * @param temporary an existing directory for the program's temporary files
+     * @param tempDir an existing directory for the program's temporary files
      */
-    List<String> command(Path temporary);
+    List<String> command(Path tempDir);
 
     /** The packaged Quorumgate build of this checkout. */
     Program QUORUMGATE = new QuorumgateProgram(List.of());
@@ -21,7 +21,7 @@ public interface Program {
     }
 
     /** Returns a program that runs the {@code main} method of a test class. */
-    static Program ofTests(Class<?> mainClass) {
+    static Program ofMainClass(Class<?> mainClass) {
         return new TestProgram(mainClass);
     }
 }

@@ -16,10 +16,10 @@ public final class QuorumgateProgram implements Program {
     }
 
     @Override
-    public List<String> command(Path temporary) {
-        List<String> all = new ArrayList<>(ClassArchive.options());
-        all.addAll(options);
-        List<String> command = new ArrayList<>(JavaCommand.of(temporary, all, Build.nodeClassPath()));
+    public List<String> command(Path tempDir) {
+        List<String> jvmOptions = new ArrayList<>(ClassArchive.jvmOptions());
+        jvmOptions.addAll(options);
+        List<String> command = new ArrayList<>(JavaCommand.of(tempDir, jvmOptions, Build.nodeClassPath()));
         command.addAll(List.of(MAIN_CLASS, "serve"));
         return command;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs external programs to completion. */
 public final class Shell {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
     private Shell() {}
 
@@ -28,8 +28,8 @@ public final class Shell {
     }
 
     /** Runs a program with a custom timeout, without checking its exit code. */
-    public static Result run(List<String> command, Duration patience) throws IOException, InterruptedException {
-        Outputs outputs = run(new ProcessBuilder(command).redirectErrorStream(true), "", patience);
+    public static Result run(List<String> command, Duration timeout) throws IOException, InterruptedException {
+        Outputs outputs = run(new ProcessBuilder(command).redirectErrorStream(true), "", timeout);
         return new Result(outputs.exitCode(), outputs.out());
     }
 
@@ -49,31 +49,31 @@ public final class Shell {
     record Outputs(int exitCode, String out, String err) {}
 
     static Outputs run(ProcessBuilder builder, String input) throws IOException, InterruptedException {
-        return run(builder, input, PATIENCE);
+        return run(builder, input, DEFAULT_TIMEOUT);
     }
 
-    private static Outputs run(ProcessBuilder builder, String input, Duration patience)
+    private static Outputs run(ProcessBuilder builder, String input, Duration timeout)
             throws IOException, InterruptedException {
         // Uses files, because an unread pipe would block the program.
         Path out = Files.createTempFile("shell", ".out");
         Path err = Files.createTempFile("shell", ".err");
-        Path given = Files.createTempFile("shell", ".in");
+        Path in = Files.createTempFile("shell", ".in");
         try {
-            Files.writeString(given, input);
-            Process process = builder.redirectInput(given.toFile())
+            Files.writeString(in, input);
+            Process process = builder.redirectInput(in.toFile())
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile())
                     .start();
-            if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException(builder.command() + " has not ended after " + patience.toSeconds()
+                throw new IOException(builder.command() + " has not ended after " + timeout.toSeconds()
                         + " s; it wrote: " + read(out) + read(err));
             }
             return new Outputs(process.exitValue(), read(out), read(err));
         } finally {
             Files.delete(out);
             Files.delete(err);
-            Files.delete(given);
+            Files.delete(in);
         }
     }
 
@@ -82,7 +82,7 @@ public final class Shell {
     }
 
     /** Runs a program and returns its output. Throws if the exit code is not 0. */
-    public static String require(List<String> command) throws IOException, InterruptedException {
+    public static String runChecked(List<String> command) throws IOException, InterruptedException {
         Result result = run(command);
         if (!result.succeeded()) {
             throw new IOException(
@@ -92,7 +92,7 @@ public final class Shell {
     }
 
     /** Returns true if an executable with this name is on the {@code PATH}. */
-    public static boolean has(String program) {
+    public static boolean isOnPath(String program) {
         for (String directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
             if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, program))) {
                 return true;

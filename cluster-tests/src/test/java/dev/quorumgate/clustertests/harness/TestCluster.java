@@ -17,19 +17,19 @@ import java.util.stream.Collectors;
  */
 public final class TestCluster {
     /** A long election timeout, for tests in which delays on a busy machine must not cause a leader change. */
-    public static final String NO_ELECTION = "--raft.election-timeout=5s";
+    public static final String LONG_ELECTION_TIMEOUT = "--raft.election-timeout=5s";
 
-    private final Builder plan;
+    private final Builder builder;
     private final Map<String, ClusterNode> nodes;
 
-    private TestCluster(Builder plan, Map<String, ClusterNode> nodes) {
-        this.plan = plan;
+    private TestCluster(Builder builder, Map<String, ClusterNode> nodes) {
+        this.builder = builder;
         this.nodes = new ConcurrentSkipListMap<>(nodes);
     }
 
     /** Creates a cluster from nodes with custom flags. The builder configures only the nodes that join later. */
-    public static TestCluster of(Builder plan, List<ClusterNode> nodes) {
-        return new TestCluster(plan, nodes.stream().collect(Collectors.toMap(ClusterNode::name, node -> node)));
+    public static TestCluster of(Builder builder, List<ClusterNode> nodes) {
+        return new TestCluster(builder, nodes.stream().collect(Collectors.toMap(ClusterNode::name, node -> node)));
     }
 
     /** Configures the size, program, network and flags of a test cluster. */
@@ -42,8 +42,8 @@ public final class TestCluster {
                 // Only tests that check responses during shutdown need a shutdown delay.
                 List.of("--raft.election-timeout=1000ms", "--shutdown.delay=0s"));
 
-        private final Map<String, List<String>> ownFlags = new TreeMap<>();
-        private final Map<String, List<String>> ownPrefixes = new TreeMap<>();
+        private final Map<String, List<String>> nodeFlags = new TreeMap<>();
+        private final Map<String, List<String>> nodePrefixes = new TreeMap<>();
 
         Builder(TestRun run) {
             this.run = run;
@@ -55,36 +55,36 @@ public final class TestCluster {
         }
 
         /** Adds flags for all nodes, replacing earlier flags of the same name. */
-        public Builder flags(String... more) {
-            add(flags, List.of(more));
+        public Builder flags(String... extraFlags) {
+            mergeFlags(flags, List.of(extraFlags));
             return this;
         }
 
-        private static void add(List<String> flags, List<String> more) {
-            for (String flag : more) {
-                flags.removeIf(known -> name(known).equals(name(flag)));
+        private static void mergeFlags(List<String> flags, List<String> extraFlags) {
+            for (String flag : extraFlags) {
+                flags.removeIf(existing -> flagName(existing).equals(flagName(flag)));
                 flags.add(flag);
             }
         }
 
-        private static String name(String flag) {
+        private static String flagName(String flag) {
             return flag.split("=", 2)[0];
         }
 
         /** Adds flags for one node, on top of the flags for all nodes. */
-        public Builder flagsOf(String node, String... more) {
-            ownFlags.computeIfAbsent(node, name -> new ArrayList<>()).addAll(List.of(more));
+        public Builder nodeFlags(String node, String... extraFlags) {
+            nodeFlags.computeIfAbsent(node, name -> new ArrayList<>()).addAll(List.of(extraFlags));
             return this;
         }
 
         /** Sets the command prefix of one node and of its replacements. */
-        public Builder prefixOf(String node, List<String> prefix) {
-            ownPrefixes.put(node, prefix);
+        public Builder commandPrefix(String node, List<String> prefix) {
+            nodePrefixes.put(node, prefix);
             return this;
         }
 
         /** Clears the common flags, including the test defaults that shorten timeouts. */
-        public Builder flagsOfTheProduct() {
+        public Builder useProductionDefaults() {
             flags.clear();
             return this;
         }
@@ -103,15 +103,15 @@ public final class TestCluster {
         public TestCluster build() throws IOException, InterruptedException {
             Map<String, NodeAddress> addresses = new TreeMap<>();
             for (int i = 1; i <= count; i++) {
-                addresses.put("n" + i, network.join("n" + i));
+                addresses.put("n" + i, network.addNode("n" + i));
             }
             String members = addresses.entrySet().stream()
-                    .map(each ->
-                            network.advertised(each.getKey(), each.getValue()).member(each.getKey()))
+                    .map(entry ->
+                            network.advertisedAddress(entry.getKey(), entry.getValue()).toMemberSpec(entry.getKey()))
                     .collect(Collectors.joining(","));
             Map<String, ClusterNode> nodes = new TreeMap<>();
-            for (Map.Entry<String, NodeAddress> each : addresses.entrySet()) {
-                nodes.put(each.getKey(), founder(each.getKey(), each.getValue(), members));
+            for (Map.Entry<String, NodeAddress> entry : addresses.entrySet()) {
+                nodes.put(entry.getKey(), createInitialMember(entry.getKey(), entry.getValue(), members));
             }
             return new TestCluster(this, nodes);
         }
@@ -126,40 +126,40 @@ public final class TestCluster {
 
         /** Starts a single-node cluster. A distinct node name lets it coexist with the test's other clusters. */
         public ClusterNode startSingle(String name) throws IOException, InterruptedException {
-            NodeAddress address = network.join(name);
+            NodeAddress address = network.addNode(name);
             ClusterNode node =
-                    founder(name, address, network.advertised(name, address).member(name));
+                    createInitialMember(name, address, network.advertisedAddress(name, address).toMemberSpec(name));
             node.start();
             awaitReady(node);
             return node;
         }
 
-        private ClusterNode founder(String name, NodeAddress address, String members) {
-            return node(
+        private ClusterNode createInitialMember(String name, NodeAddress address, String members) {
+            return createNode(
                     name, name, name, address, run.directory(name), List.of("--cluster.initial-members=" + members));
         }
 
         /**
          * Creates a node without starting it.
          *
-         * @param label the name of the process, its log and its temporary directory
-         * @param place the name of the node's host in the network
+         * @param processName the name of the process, its log and its temporary directory
+         * @param host the name of the node's host in the network
          */
-        private ClusterNode node(
-                String name, String label, String place, NodeAddress address, Path storage, List<String> membership) {
-            List<String> command = new ArrayList<>(network.commandPrefix(place));
-            command.addAll(ownPrefixes.getOrDefault(place, List.of()));
-            command.addAll(program.command(run.temporary(label)));
-            List<String> all = new ArrayList<>(List.of(
+        private ClusterNode createNode(
+                String name, String processName, String host, NodeAddress address, Path storage, List<String> membership) {
+            List<String> command = new ArrayList<>(network.commandPrefix(host));
+            command.addAll(nodePrefixes.getOrDefault(host, List.of()));
+            command.addAll(program.command(run.tempDirectory(processName)));
+            List<String> allFlags = new ArrayList<>(List.of(
                     "--cluster.node-id=" + name,
                     "--web.listen-address=" + address.http(),
                     "--storage.path=" + storage));
-            all.addAll(membership);
-            add(all, network.flags(place));
-            add(all, flags);
-            add(all, ownFlags.getOrDefault(label, List.of()));
-            command.addAll(all);
-            NodeProcess process = run.process(label, command);
+            allFlags.addAll(membership);
+            mergeFlags(allFlags, network.listenFlags(host));
+            mergeFlags(allFlags, flags);
+            mergeFlags(allFlags, nodeFlags.getOrDefault(processName, List.of()));
+            command.addAll(allFlags);
+            NodeProcess process = run.newProcess(processName, command);
             return new ClusterNode(name, process, address, new Gateway(address.httpUri()), storage);
         }
     }
@@ -169,84 +169,84 @@ public final class TestCluster {
      *
      * @param flags additional flags, which override the common flags
      */
-    public ClusterNode join(String name, String... flags) throws IOException, InterruptedException {
-        String label = freeLabel(name);
-        return joining(name, label, label, plan.network.join(label), plan.run.directory(label), flags);
+    public ClusterNode addJoiningNode(String name, String... flags) throws IOException, InterruptedException {
+        String processName = unusedProcessName(name);
+        return registerJoiningNode(name, processName, processName, builder.network.addNode(processName), builder.run.directory(processName), flags);
     }
 
     /** Adds a replacement for the named node, with the given address and data directory. Does not start the node. */
-    public ClusterNode joinAt(NodeAddress address, Path storage, String name, String... flags) {
-        return joining(name, freeLabel(name), name, address, storage, flags);
+    public ClusterNode addJoiningNodeAt(NodeAddress address, Path storage, String name, String... flags) {
+        return registerJoiningNode(name, unusedProcessName(name), name, address, storage, flags);
     }
 
-    private ClusterNode joining(
-            String name, String label, String place, NodeAddress address, Path storage, String... own) {
-        String others = running().stream().map(node -> node.address().admin()).collect(Collectors.joining(","));
+    private ClusterNode registerJoiningNode(
+            String name, String processName, String host, NodeAddress address, Path storage, String... extraFlags) {
+        String joinAddresses = runningNodes().stream().map(node -> node.address().admin()).collect(Collectors.joining(","));
         List<String> membership = List.of(
-                "--cluster.join=" + others,
+                "--cluster.join=" + joinAddresses,
                 "--cluster.listen-address=" + address.raft(),
                 "--cluster.advertise-address="
-                        + plan.network.advertised(place, address).raft(),
+                        + builder.network.advertisedAddress(host, address).raft(),
                 "--admin.listen-address=" + address.admin());
-        plan.flagsOf(label, own);
-        ClusterNode node = plan.node(name, label, place, address, storage, membership);
-        nodes.put(label, node);
+        builder.nodeFlags(processName, extraFlags);
+        ClusterNode node = builder.createNode(name, processName, host, address, storage, membership);
+        nodes.put(processName, node);
         return node;
     }
 
     /**
      * Returns an unused process name, because a node that rejoins under its old name needs a separate process and log.
      */
-    private String freeLabel(String name) {
-        String label = name;
-        for (int i = 2; plan.run.hasProcess(label); i++) {
-            label = name + "-" + i;
+    private String unusedProcessName(String name) {
+        String processName = name;
+        for (int i = 2; builder.run.hasProcess(processName); i++) {
+            processName = name + "-" + i;
         }
-        return label;
+        return processName;
     }
 
     /** Removes a node from this object's node list, without stopping the node or changing the Raft membership. */
-    public void forget(ClusterNode node) {
+    public void unregister(ClusterNode node) {
         nodes.values().remove(node);
     }
 
     /** Replaces a node in this object's node list. */
-    public void exchange(ClusterNode old, ClusterNode coming) {
-        nodes.replaceAll((label, node) -> node.equals(old) ? coming : node);
+    public void replaceNode(ClusterNode old, ClusterNode replacement) {
+        nodes.replaceAll((processName, node) -> node.equals(old) ? replacement : node);
     }
 
     /**
      * Replaces a stopped initial member with a node that runs another program on the same address and data. Does not
      * start the node.
      */
-    public ClusterNode withProgram(ClusterNode old, Program program) {
-        ClusterNode coming = plan.program(program)
-                .node(
+    public ClusterNode replaceProgram(ClusterNode old, Program program) {
+        ClusterNode replacement = builder.program(program)
+                .createNode(
                         old.name(),
-                        freeLabel(old.name()),
+                        unusedProcessName(old.name()),
                         old.name(),
                         old.address(),
                         old.storage(),
-                        List.of("--cluster.initial-members=" + members()));
-        exchange(old, coming);
-        return coming;
+                        List.of("--cluster.initial-members=" + memberSpecs()));
+        replaceNode(old, replacement);
+        return replacement;
     }
 
     /** Returns a CLI with the endpoints of all running nodes. */
     public Cli cli() {
         return Cli.of(
-                plan.run, running().stream().map(node -> node.address().admin()).toList());
+                builder.run, runningNodes().stream().map(node -> node.address().admin()).toList());
     }
 
     /** Creates the data directory of a stopped node from a backup. */
     public void restore(ClusterNode node, Path backup) throws Exception {
-        cli().require(
+        cli().runChecked(
                         "backup",
                         "restore",
                         backup.toString(),
                         "--storage.path=" + node.storage(),
                         "--node=" + node.name(),
-                        "--members=" + members());
+                        "--members=" + memberSpecs());
     }
 
     public ClusterNode node(String name) {
@@ -257,16 +257,16 @@ public final class TestCluster {
         return node;
     }
 
-    public List<ClusterNode> all() {
+    public List<ClusterNode> allNodes() {
         return List.copyOf(nodes.values());
     }
 
-    public List<ClusterNode> running() {
+    public List<ClusterNode> runningNodes() {
         return nodes.values().stream().filter(ClusterNode::isRunning).toList();
     }
 
-    public List<ClusterNode> except(ClusterNode one) {
-        return nodes.values().stream().filter(node -> !node.equals(one)).toList();
+    public List<ClusterNode> nodesExcept(ClusterNode excluded) {
+        return nodes.values().stream().filter(node -> !node.equals(excluded)).toList();
     }
 
     /** Starts every node that is not running. */
@@ -279,13 +279,13 @@ public final class TestCluster {
     }
 
     /** Formats a node as an argument of {@code member replace}. */
-    public String member(ClusterNode node) {
-        return plan.network.advertised(node.name(), node.address()).member(node.name());
+    public String memberSpec(ClusterNode node) {
+        return builder.network.advertisedAddress(node.name(), node.address()).toMemberSpec(node.name());
     }
 
     /** Formats all nodes as the value of {@code --cluster.initial-members}. */
-    public String members() {
-        return nodes.values().stream().map(this::member).collect(Collectors.joining(","));
+    public String memberSpecs() {
+        return nodes.values().stream().map(this::memberSpec).collect(Collectors.joining(","));
     }
 
     /** Waits until each node is ready, which means that a quorum has confirmed that the node is up to date. */
@@ -294,7 +294,7 @@ public final class TestCluster {
     }
 
     public static void awaitReady(ClusterNode node) {
-        Waiting.until(node + " is ready", () -> {
+        Await.until(node + " is ready", () -> {
             if (!node.isRunning()) {
                 throw new IllegalStateException(node + " ended");
             }
@@ -304,13 +304,13 @@ public final class TestCluster {
 
     /** Waits for a leader that a quorum confirms, and returns that node. */
     public ClusterNode leader() {
-        return leaderAmong(all());
+        return leaderAmong(allNodes());
     }
 
     /** Waits until exactly one candidate is the leader, and returns that node. No candidate may be paused. */
     public static ClusterNode leaderAmong(List<ClusterNode> candidates) {
         List<ClusterNode> leaders = new ArrayList<>();
-        Waiting.until("one of " + candidates + " leads", () -> {
+        Await.until("one of " + candidates + " leads", () -> {
             leaders.clear();
             for (ClusterNode node : candidates) {
                 if (node.isRunning() && node.gateway().isLeader()) {
@@ -325,7 +325,7 @@ public final class TestCluster {
     /** Waits for a leader, and returns the other running nodes. */
     public List<ClusterNode> followers() {
         ClusterNode leader = leader();
-        return running().stream().filter(node -> !node.equals(leader)).toList();
+        return runningNodes().stream().filter(node -> !node.equals(leader)).toList();
     }
 
     /**
@@ -334,22 +334,22 @@ public final class TestCluster {
      */
     public Response awaitEqualStates() {
         List<Response> scrapes = new ArrayList<>();
-        Waiting.until("all nodes serve the same log index", () -> {
+        Await.until("all nodes serve the same log index", () -> {
             scrapes.clear();
-            for (ClusterNode node : running()) {
+            for (ClusterNode node : runningNodes()) {
                 scrapes.add(node.gateway().scrapePushed());
             }
-            return scrapes.stream().allMatch(each -> each.status() == 200)
+            return scrapes.stream().allMatch(scrape -> scrape.status() == 200)
                     && scrapes.stream()
-                                    .map(each -> each.header("Quorumgate-Applied-Index"))
+                                    .map(scrape -> scrape.header("Quorumgate-Applied-Index"))
                                     .distinct()
                                     .count()
                             == 1;
         });
         Response first = scrapes.get(0);
-        assertThat(scrapes).allSatisfy(each -> {
-            assertThat(each.header("Quorumgate-State-Hash")).isEqualTo(first.header("Quorumgate-State-Hash"));
-            assertThat(each.text()).isEqualTo(first.text());
+        assertThat(scrapes).allSatisfy(scrape -> {
+            assertThat(scrape.header("Quorumgate-State-Hash")).isEqualTo(first.header("Quorumgate-State-Hash"));
+            assertThat(scrape.text()).isEqualTo(first.text());
         });
         return first;
     }

@@ -13,9 +13,9 @@ final class TestProgram implements Program {
     }
 
     @Override
-    public List<String> command(Path temporary) {
+    public List<String> command(Path tempDir) {
         String classPath = Build.target().resolve("test-classes") + ":" + Build.nodeClassPath();
-        List<String> command = new ArrayList<>(JavaCommand.of(temporary, List.of(), classPath));
+        List<String> command = new ArrayList<>(JavaCommand.of(tempDir, List.of(), classPath));
         command.add(mainClass.getName());
         return command;
     }

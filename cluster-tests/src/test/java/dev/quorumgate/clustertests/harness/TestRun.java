@@ -19,18 +19,18 @@ import java.util.stream.Collectors;
  * failed.
  */
 public final class TestRun implements AutoCloseable {
-    private static final int EVIDENCE_LINES = 25;
+    private static final int LOG_TAIL_LINES = 25;
 
     private final Path name;
     private final Path logs;
     private final Path data;
-    private final Deque<Step> steps = new ArrayDeque<>();
+    private final Deque<Action> cleanups = new ArrayDeque<>();
     private final List<NodeProcess> nodes = new ArrayList<>();
     private boolean failed;
 
     /** An action that may throw, such as a cleanup at the end of a test. */
-    public interface Step {
-        void take() throws Exception;
+    public interface Action {
+        void run() throws Exception;
     }
 
     /**
@@ -62,35 +62,35 @@ public final class TestRun implements AutoCloseable {
     }
 
     /** Creates a node process with exactly these flags, without starting it. */
-    public NodeProcess node(String name, List<String> flags) {
-        List<String> command = new ArrayList<>(Program.QUORUMGATE.command(temporary(name)));
+    public NodeProcess newNode(String name, List<String> flags) {
+        List<String> command = new ArrayList<>(Program.QUORUMGATE.command(tempDirectory(name)));
         command.addAll(flags);
-        return process(name, command);
+        return newProcess(name, command);
     }
 
     /**
      * Creates a node process that is subject to file permissions. Under root, drops the capability that overrides them.
      */
-    public NodeProcess nodeWithoutPower(String name, List<String> flags) {
+    public NodeProcess newUnprivilegedNode(String name, List<String> flags) {
         List<String> command = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
-            assumeTrue(Shell.has("setpriv"), "skipped: run as root, and the program 'setpriv' is missing");
+            assumeTrue(Shell.isOnPath("setpriv"), "skipped: run as root, and the program 'setpriv' is missing");
             command.addAll(List.of("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"));
         }
-        command.addAll(Program.QUORUMGATE.command(temporary(name)));
+        command.addAll(Program.QUORUMGATE.command(tempDirectory(name)));
         command.addAll(flags);
-        return process(name, command);
+        return newProcess(name, command);
     }
 
-    public Path temporary(String node) {
+    public Path tempDirectory(String node) {
         return directory(node + ".tmp");
     }
 
     /** Creates a process that is killed when the test ends. Does not start the process. */
-    public NodeProcess process(String name, List<String> command) {
+    public NodeProcess newProcess(String name, List<String> command) {
         NodeProcess node = new NodeProcess(name, command, logs.resolve(name + ".log"));
         nodes.add(node);
-        atEnd(node::end);
+        addCleanup(node::killIfRunning);
         return node;
     }
 
@@ -100,12 +100,12 @@ public final class TestRun implements AutoCloseable {
     }
 
     /** Registers an action to run when the test ends. Actions run in reverse order of registration. */
-    public void atEnd(Step step) {
-        steps.push(step);
+    public void addCleanup(Action cleanup) {
+        cleanups.push(cleanup);
     }
 
     /** Prints a test observation, and appends it to the file {@code notes} in the log directory. */
-    public void note(String text) {
+    public void logNote(String text) {
         System.out.println(name + ": " + text);
         log("notes", text);
     }
@@ -120,21 +120,21 @@ public final class TestRun implements AutoCloseable {
     }
 
     /** Marks the test as failed, so that its data is kept, and returns the last lines of each log. */
-    String evidenceOfFailure() {
+    String recordFailure() {
         failed = true;
         return "logs in " + logs + ", data in " + data + "\n"
                 + nodes.stream()
                         .map(node -> "--- " + node + ", last lines:\n"
-                                + String.join("\n", node.log().lastLines(EVIDENCE_LINES)))
+                                + String.join("\n", node.log().lastLines(LOG_TAIL_LINES)))
                         .collect(Collectors.joining("\n"));
     }
 
     @Override
     public void close() {
         List<Exception> failures = new ArrayList<>();
-        for (Step each = steps.poll(); each != null; each = steps.poll()) {
+        for (Action cleanup = cleanups.poll(); cleanup != null; cleanup = cleanups.poll()) {
             try {
-                each.take();
+                cleanup.run();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 failures.add(e);

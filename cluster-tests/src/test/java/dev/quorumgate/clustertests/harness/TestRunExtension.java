@@ -20,11 +20,11 @@ final class TestRunExtension
     private static final Namespace NAMESPACE = Namespace.create(TestRunExtension.class);
 
     /** Carries the nodes' last log lines into the stack trace of a test failure. */
-    private static final class NodesSaid extends Exception {
+    private static final class NodeLogsException extends Exception {
         private static final long serialVersionUID = 1;
 
-        NodesSaid(String evidence) {
-            super(evidence, null, false, false);
+        NodeLogsException(String logTails) {
+            super(logTails, null, false, false);
         }
     }
 
@@ -41,32 +41,32 @@ final class TestRunExtension
 
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-        tell(context, failure);
+        attachNodeLogs(context, failure);
         throw failure;
     }
 
     @Override
     public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-        tell(context, failure);
+        attachNodeLogs(context, failure);
         throw failure;
     }
 
     @Override
     public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-        tell(context, failure);
+        attachNodeLogs(context, failure);
         throw failure;
     }
 
-    private static void tell(ExtensionContext context, Throwable failure) {
+    private static void attachNodeLogs(ExtensionContext context, Throwable failure) {
         if (failure instanceof TestAbortedException) {
             return;
         }
-        for (ExtensionContext each = context;
-                each != null;
-                each = each.getParent().orElse(null)) {
-            TestRun run = store(each).get(each.getUniqueId(), TestRun.class);
+        for (ExtensionContext scope = context;
+                scope != null;
+                scope = scope.getParent().orElse(null)) {
+            TestRun run = store(scope).get(scope.getUniqueId(), TestRun.class);
             if (run != null) {
-                failure.addSuppressed(new NodesSaid(run.evidenceOfFailure()));
+                failure.addSuppressed(new NodeLogsException(run.recordFailure()));
             }
         }
     }
@@ -79,13 +79,13 @@ final class TestRunExtension
     private static Path directoryName(ExtensionContext context) {
         String className = context.getRequiredTestClass().getSimpleName();
         String method = context.getTestMethod().map(each -> each.getName()).orElse("all");
-        boolean isOneOfSeveral =
+        boolean isParameterized =
                 context.getTestMethod().isPresent() && !context.getDisplayName().startsWith(method + "(");
-        String name = isOneOfSeveral ? method + "-" + slug(context.getDisplayName()) : method;
+        String name = isParameterized ? method + "-" + toSlug(context.getDisplayName()) : method;
         return Path.of(className, name);
     }
 
-    private static String slug(String text) {
+    private static String toSlug(String text) {
         return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
     }
 }

@@ -29,27 +29,27 @@ import java.util.stream.Collectors;
  * all nodes.
  */
 public final class History {
-    private static final int WRONGS_KEPT = 20;
+    private static final int VIOLATIONS_MAX = 20;
 
     private final Map<String, Register> registers = new ConcurrentHashMap<>();
-    private final Map<String, Long> seen = new ConcurrentHashMap<>();
-    private final AtomicLong indexSeen = new AtomicLong(-1);
+    private final Map<String, Long> highestScraped = new ConcurrentHashMap<>();
+    private final AtomicLong highestIndex = new AtomicLong(-1);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
     private final AtomicLong scrapes = new AtomicLong();
-    private final AtomicLong wrongScrapes = new AtomicLong();
-    private final List<String> firstWrongs = new ArrayList<>();
+    private final AtomicLong invalidScrapes = new AtomicLong();
+    private final List<String> firstViolations = new ArrayList<>();
 
     /** The minimum series values and log index that a scrape must return, captured just before the scrape starts. */
-    static final class Floor {
-        private final long begunNanos = System.nanoTime();
+    static final class LowerBounds {
+        private final long startNanos = System.nanoTime();
         private final Map<String, Long> acknowledged = new HashMap<>();
-        private final Map<String, Long> seen;
+        private final Map<String, Long> highestScraped;
         private final long index;
 
-        private Floor(History history) {
-            history.registers.forEach((series, register) -> acknowledged.put(series, register.acknowledged()));
-            this.seen = new HashMap<>(history.seen);
-            this.index = history.indexSeen.get();
+        private LowerBounds(History history) {
+            history.registers.forEach((series, register) -> acknowledged.put(series, register.lastAcknowledgedValue()));
+            this.highestScraped = new HashMap<>(history.highestScraped);
+            this.index = history.highestIndex.get();
         }
     }
 
@@ -62,44 +62,44 @@ public final class History {
     }
 
     /** Captures the minimum values that a scrape must return. Call this before sending the scrape request. */
-    Floor floor() {
-        return new Floor(this);
+    LowerBounds captureLowerBounds() {
+        return new LowerBounds(this);
     }
 
     /** Checks a successful (200) scrape for linearizability, and records any violation. */
-    void judge(String node, Floor floor, Response scrape) {
-        Judgement judgement = new Judgement(node, floor, scrape);
-        judgement.pass();
+    void checkScrape(String node, LowerBounds bounds, Response scrape) {
+        ScrapeCheck check = new ScrapeCheck(node, bounds, scrape);
+        check.run();
         scrapes.incrementAndGet();
-        if (!judgement.wrong.isEmpty()) {
-            wrongScrapes.incrementAndGet();
-            synchronized (firstWrongs) {
-                if (firstWrongs.size() < WRONGS_KEPT) {
-                    firstWrongs.add(judgement.toString());
+        if (!check.violations.isEmpty()) {
+            invalidScrapes.incrementAndGet();
+            synchronized (firstViolations) {
+                if (firstViolations.size() < VIOLATIONS_MAX) {
+                    firstViolations.add(check.toString());
                 }
             }
         }
     }
 
     /** Returns the number of scrapes checked. */
-    public long scrapes() {
+    public long scrapeCount() {
         return scrapes.get();
     }
 
     /** Returns the number of scrapes that violated linearizability. */
-    public long wrongScrapes() {
-        return wrongScrapes.get();
+    public long invalidScrapeCount() {
+        return invalidScrapes.get();
     }
 
     /** Returns descriptions of the first few scrapes that violated linearizability. */
-    public List<String> firstWrongs() {
-        synchronized (firstWrongs) {
-            return List.copyOf(firstWrongs);
+    public List<String> firstViolations() {
+        synchronized (firstViolations) {
+            return List.copyOf(firstViolations);
         }
     }
 
     /** Returns the linearizability violations in the samples that a local Prometheus has stored for a pushed series. */
-    public List<String> judge(Prometheus.Series stored) {
+    public List<String> findViolations(Prometheus.Series stored) {
         Map<String, String> labels = new TreeMap<>(stored.labels());
         String name = labels.remove("__name__");
         labels.put("instance", ""); // Prometheus drops empty labels
@@ -110,87 +110,87 @@ public final class History {
         if (register == null) {
             return List.of(series + ", which nobody pushed");
         }
-        List<String> wrong = new ArrayList<>();
-        long shown = 0;
+        List<String> violations = new ArrayList<>();
+        long highestValue = 0;
         for (Prometheus.Sample sample : stored.samples()) {
             long value = (long) sample.value();
             // Prometheus may move a scrape timestamp slightly earlier to align it, but never later.
-            long least = Math.max(shown, register.acknowledgedBefore(sample.millis()));
-            if (value < least || value > register.sent()) {
-                wrong.add("%s is %d at %d, where %d had been acknowledged or shown, and %d was sent last"
-                        .formatted(series, value, sample.millis(), least, register.sent()));
+            long minimum = Math.max(highestValue, register.valueAcknowledgedBefore(sample.millis()));
+            if (value < minimum || value > register.lastSentValue()) {
+                violations.add("%s is %d at %d, where %d had been acknowledged or shown, and %d was sent last"
+                        .formatted(series, value, sample.millis(), minimum, register.lastSentValue()));
             }
-            shown = Math.max(shown, value);
+            highestValue = Math.max(highestValue, value);
         }
-        return wrong;
+        return violations;
     }
 
     /** Checks one scrape for linearizability, and collects the violations. */
-    private final class Judgement {
+    private final class ScrapeCheck {
         private final String node;
-        private final Floor floor;
+        private final LowerBounds bounds;
         private final Response scrape;
-        private final Exposition shown;
-        private final List<String> wrong = new ArrayList<>();
+        private final Exposition exposition;
+        private final List<String> violations = new ArrayList<>();
 
-        Judgement(String node, Floor floor, Response scrape) {
+        ScrapeCheck(String node, LowerBounds bounds, Response scrape) {
             this.node = node;
-            this.floor = floor;
+            this.bounds = bounds;
             this.scrape = scrape;
-            this.shown = Exposition.parse(scrape.text());
+            this.exposition = Exposition.parse(scrape.text());
         }
 
-        void pass() {
-            floor.acknowledged.forEach((series, least) -> atLeast(series, least, "was acknowledged before it began"));
-            floor.seen.forEach((series, least) -> atLeast(series, least, "had been shown before it began"));
-            registers.forEach(this::wasSent);
+        void run() {
+            bounds.acknowledged.forEach((series, minimum) -> checkAtLeast(series, minimum, "was acknowledged before it began"));
+            bounds.highestScraped.forEach((series, minimum) -> checkAtLeast(series, minimum, "had been shown before it began"));
+            registers.forEach(this::checkValueWasSent);
             scrape.headers()
                     .firstValue("Quorumgate-Applied-Index")
                     .map(Long::valueOf)
-                    .ifPresent(this::fitsIndex);
+                    .ifPresent(this::checkIndexAndHash);
         }
 
-        private void atLeast(String series, long least, String because) {
-            if (value(series) < least) {
-                wrong.add("%s is %d, but %d %s".formatted(series, value(series), least, because));
+        private void checkAtLeast(String series, long minimum, String reason) {
+            if (scrapedValue(series) < minimum) {
+                violations.add("%s is %d, but %d %s".formatted(series, scrapedValue(series), minimum, reason));
             }
         }
 
-        private void wasSent(String series, Register register) {
-            long value = value(series);
-            if (value > register.sent()) {
-                wrong.add("%s is %d, which nobody sent".formatted(series, value));
+        private void checkValueWasSent(String series, Register register) {
+            long value = scrapedValue(series);
+            if (value > register.lastSentValue()) {
+                violations.add("%s is %d, which nobody sent".formatted(series, value));
             }
-            if (register.wasRefused(value)) {
-                wrong.add("%s is %d, which was answered with 503: not stored".formatted(series, value));
+            if (register.wasRejected(value)) {
+                violations.add("%s is %d, which was answered with 503: not stored".formatted(series, value));
             }
-            seen.merge(series, value, Math::max);
+            highestScraped.merge(series, value, Math::max);
         }
 
-        private void fitsIndex(long index) {
-            if (index < floor.index) {
-                wrong.add("log index %d, where an earlier scrape showed %d".formatted(index, floor.index));
+        private void checkIndexAndHash(long index) {
+            if (index < bounds.index) {
+                violations.add("log index %d, where an earlier scrape showed %d".formatted(index, bounds.index));
             }
-            indexSeen.accumulateAndGet(index, Math::max);
+            highestIndex.accumulateAndGet(index, Math::max);
             String hash = scrape.header("Quorumgate-State-Hash");
-            String known = hashes.putIfAbsent(index, hash);
-            if (known != null && !known.equals(hash)) {
-                wrong.add(
-                        "state hash %s at log index %d, where another scrape showed %s".formatted(hash, index, known));
+            String previousHash = hashes.putIfAbsent(index, hash);
+            if (previousHash != null && !previousHash.equals(hash)) {
+                violations.add(
+                        "state hash %s at log index %d, where another scrape showed %s".formatted(hash, index, previousHash));
             }
         }
 
-        private long value(String series) {
-            Double value = shown.samples().get(series);
+        private long scrapedValue(String series) {
+            Double value = exposition.samples().get(series);
             return value == null ? 0 : value.longValue();
         }
 
         @Override
         public String toString() {
-            long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - floor.begunNanos);
+            long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bounds.startNanos);
             return "scrape of %s, begun %d ms earlier: %s%s"
                     .formatted(
-                            node, age, wrong.get(0), wrong.size() == 1 ? "" : ", and " + (wrong.size() - 1) + " more");
+                            node, age, violations.get(0), violations.size() == 1 ? "" : ", and " + (violations.size() - 1) + " more");
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** Extracts from node logs the leaders that were reported for each Raft term. */
 final class LeadersByTerm {
     private static final Pattern ROLE_LINE = Pattern.compile("role=\\w+ leader=(\\w+) term=(\\d+)");
-    private static final String NOBODY = "none";
+    private static final String NO_LEADER = "none";
 
     private LeadersByTerm() {}
 
@@ -21,7 +21,7 @@ final class LeadersByTerm {
         for (NodeLog log : logs) {
             for (String line : log.lines()) {
                 Matcher role = ROLE_LINE.matcher(line);
-                if (role.find() && !role.group(1).equals(NOBODY)) {
+                if (role.find() && !role.group(1).equals(NO_LEADER)) {
                     leaders.computeIfAbsent(Long.valueOf(role.group(2)), term -> new TreeSet<>())
                             .add(role.group(1));
                 }

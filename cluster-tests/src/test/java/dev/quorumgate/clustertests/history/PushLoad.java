@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.history;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class PushLoad {
     private static final int CLIENTS = 4;
-    private static final int GROUPS_EACH = 3;
+    private static final int GROUPS_PER_CLIENT = 3;
     /** The default delay between a client's pushes, which leaves most of a two-core machine to the nodes. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -30,12 +30,12 @@ public final class PushLoad {
     private final List<Thread> threads = new ArrayList<>();
     private final Semaphore permits = new Semaphore(CLIENTS, true);
     private final AtomicLong acknowledged = new AtomicLong();
-    private final AtomicLong slowestNanos = new AtomicLong();
+    private final AtomicLong maxLatencyNanos = new AtomicLong();
     private final List<String> failures = new ArrayList<>();
     private final Timeline timeline = new Timeline();
     private volatile List<Gateway> targets = List.of();
     private volatile long pauseNanos = PAUSE_NANOS;
-    private volatile boolean ending;
+    private volatile boolean isStopping;
 
     private PushLoad(String name, History history, int paddingBytes) {
         this.name = name;
@@ -62,7 +62,7 @@ public final class PushLoad {
     }
 
     /** Waits for in-flight pushes to complete, and then sends all further pushes to the given nodes. */
-    public void sendTo(List<ClusterNode> nodes) throws InterruptedException {
+    public void setTargets(List<ClusterNode> nodes) throws InterruptedException {
         pause();
         targets = gateways(nodes);
         resume();
@@ -82,30 +82,30 @@ public final class PushLoad {
     }
 
     /** Resumes a paused load, and sends all further pushes to the given nodes. */
-    public void resumeTo(List<ClusterNode> nodes) {
+    public void resumeWithTargets(List<ClusterNode> nodes) {
         targets = gateways(nodes);
         resume();
     }
 
     /** Sets the delay between two pushes of each client. */
-    public void pace(Duration pause) {
-        pauseNanos = pause.toNanos();
+    public void setPushInterval(Duration interval) {
+        pauseNanos = interval.toNanos();
     }
 
     /** Waits until {@code count} more pushes have been acknowledged. */
-    public void awaitMore(long count) {
+    public void awaitMorePushes(long count) {
         long goal = acknowledged.get() + count;
-        Waiting.until(goal + " pushes are acknowledged", () -> acknowledged.get() >= goal);
+        Await.until(goal + " pushes are acknowledged", () -> acknowledged.get() >= goal);
     }
 
     /** Returns the number of pushes that returned 200. */
-    public long acknowledged() {
+    public long acknowledgedCount() {
         return acknowledged.get();
     }
 
     /** Returns the maximum latency of the acknowledged pushes. */
-    public Duration slowest() {
-        return Duration.ofNanos(slowestNanos.get());
+    public Duration maxLatency() {
+        return Duration.ofNanos(maxLatencyNanos.get());
     }
 
     /** Returns a description of each push that did not return 200. */
@@ -120,8 +120,8 @@ public final class PushLoad {
     }
 
     /** Stops the clients, and waits for in-flight pushes to complete. */
-    public void end() throws InterruptedException {
-        ending = true;
+    public void stop() throws InterruptedException {
+        isStopping = true;
         for (Thread thread : threads) {
             thread.join();
         }
@@ -131,26 +131,26 @@ public final class PushLoad {
     private final class Client {
         private final int number;
         private final List<Register> registers = new ArrayList<>();
-        private int parts;
-        private int turn;
+        private int registerCount;
+        private int pushCount;
 
         Client(int number) {
             this.number = number;
-            for (int group = 0; group < GROUPS_EACH; group++) {
-                registers.add(begin(group));
+            for (int group = 0; group < GROUPS_PER_CLIENT; group++) {
+                registers.add(createRegister(group));
             }
         }
 
         void run() {
             try {
-                while (!ending) {
+                while (!isStopping) {
                     permits.acquire();
                     try {
-                        pushOnce(turn % GROUPS_EACH, targets.get(turn % targets.size()));
+                        pushOnce(pushCount % GROUPS_PER_CLIENT, targets.get(pushCount % targets.size()));
                     } finally {
                         permits.release();
                     }
-                    turn++;
+                    pushCount++;
                     LockSupport.parkNanos(pauseNanos);
                 }
             } catch (InterruptedException e) {
@@ -161,42 +161,42 @@ public final class PushLoad {
         private void pushOnce(int group, Gateway target) throws InterruptedException {
             Register register = registers.get(group);
             long value = register.beginPush();
-            Instant sent = Instant.now();
+            Instant sentAt = Instant.now();
             try {
-                Response response = target.push(register.group(), body(register, value));
-                timeline.answered(sent, response);
+                Response response = target.push(register.groupPath(), buildBody(register, value));
+                timeline.recordResponse(sentAt, response);
                 if (response.status() == 200) {
-                    register.acknowledge(sent, Instant.now());
+                    register.acknowledge(sentAt, Instant.now());
                     acknowledged.incrementAndGet();
-                    slowestNanos.accumulateAndGet(response.latency().toNanos(), Math::max);
+                    maxLatencyNanos.accumulateAndGet(response.latency().toNanos(), Math::max);
                     return;
                 }
-                failed(register, value, target, response.toString());
+                recordFailure(register, value, target, response.toString());
                 if (response.status() == 503) {
-                    register.refuse();
+                    register.recordRejection();
                     return;
                 }
             } catch (IOException e) {
-                timeline.failed(sent, e.toString());
-                failed(register, value, target, e.toString());
+                timeline.recordFailure(sentAt, e.toString());
+                recordFailure(register, value, target, e.toString());
             }
-            register.doubt();
-            registers.set(group, begin(group));
+            register.recordUnknownOutcome();
+            registers.set(group, createRegister(group));
         }
 
-        private Register begin(int group) {
-            Register register = new Register(name, number, group, parts++);
+        private Register createRegister(int group) {
+            Register register = new Register(name, number, group, registerCount++);
             history.add(register);
             return register;
         }
 
-        private String body(Register register, long value) {
+        private String buildBody(Register register, long value) {
             return padding + register.series() + " " + value + "\n";
         }
 
-        private void failed(Register register, long value, Gateway target, String why) {
+        private void recordFailure(Register register, long value, Gateway target, String reason) {
             synchronized (failures) {
-                failures.add("push of " + value + " to " + register.group() + " on " + target.url() + ": " + why);
+                failures.add("push of " + value + " to " + register.groupPath() + " on " + target.url() + ": " + reason);
             }
         }
     }

@@ -19,27 +19,27 @@ final class Register {
     private final String series;
     private final String pushTimeSeries;
     private final String group;
-    private final Set<Long> refused = ConcurrentHashMap.newKeySet();
+    private final Set<Long> rejectedValues = ConcurrentHashMap.newKeySet();
     /** Maps each response time, in Unix milliseconds, to the latest value acknowledged at that time. */
     private final NavigableMap<Long, Long> acknowledgedAt = new ConcurrentSkipListMap<>();
 
     private volatile long sent;
     private volatile long acknowledged;
-    private volatile boolean inDoubt;
-    private volatile @Nullable Window window;
+    private volatile boolean hasUnknownOutcome;
+    private volatile @Nullable PushWindow window;
 
     /** The request and response times of an acknowledged push. */
-    record Window(Instant sent, Instant answered) {}
+    record PushWindow(Instant lastSentValue, Instant responded) {}
 
     /**
      * Creates the register for one of a client's groups. {@code part} is a per-client sequence number, which
      * distinguishes a new register from the abandoned register that it replaces.
      */
     Register(String load, int client, int group, int part) {
-        String name = "client=\"" + client + "\",group=\"" + group + "\",instance=\"\",job=\"" + load + "\",part=\""
+        String labels = "client=\"" + client + "\",group=\"" + group + "\",instance=\"\",job=\"" + load + "\",part=\""
                 + part + "\"";
-        this.series = "load_value{" + name + "}";
-        this.pushTimeSeries = "push_time_seconds{" + name + "}";
+        this.series = "load_value{" + labels + "}";
+        this.pushTimeSeries = "push_time_seconds{" + labels + "}";
         this.group = "/job/" + load + "/client/" + client + "/group/" + group + "/part/" + part;
     }
 
@@ -53,7 +53,7 @@ final class Register {
     }
 
     /** Returns the grouping key as a push URL path. */
-    String group() {
+    String groupPath() {
         return group;
     }
 
@@ -64,31 +64,31 @@ final class Register {
         return value;
     }
 
-    void acknowledge(Instant sentAt, Instant answeredAt) {
-        window = new Window(sentAt, answeredAt);
+    void acknowledge(Instant sentAt, Instant respondedAt) {
+        window = new PushWindow(sentAt, respondedAt);
         acknowledged = sent;
-        acknowledgedAt.put(answeredAt.toEpochMilli(), sent);
+        acknowledgedAt.put(respondedAt.toEpochMilli(), sent);
     }
 
-    void doubt() {
-        inDoubt = true;
+    void recordUnknownOutcome() {
+        hasUnknownOutcome = true;
     }
 
     /** Records that a node rejected the last push, so its value must never be stored. */
-    void refuse() {
-        refused.add(sent);
+    void recordRejection() {
+        rejectedValues.add(sent);
     }
 
-    boolean wasRefused(long value) {
-        return refused.contains(value);
+    boolean wasRejected(long value) {
+        return rejectedValues.contains(value);
     }
 
-    boolean isInDoubt() {
-        return inDoubt;
+    boolean hasUnknownOutcome() {
+        return hasUnknownOutcome;
     }
 
     /** Returns the last value sent. No scrape may return a higher value. */
-    long sent() {
+    long lastSentValue() {
         return sent;
     }
 
@@ -96,18 +96,18 @@ final class Register {
      * Returns the last acknowledged value, or 0 if there is none. A read that starts now must return at least this
      * value.
      */
-    long acknowledged() {
+    long lastAcknowledgedValue() {
         return acknowledged;
     }
 
     /** Returns the last value acknowledged before the given Unix time in milliseconds, or 0 if there is none. */
-    long acknowledgedBefore(long millis) {
+    long valueAcknowledgedBefore(long millis) {
         Map.Entry<Long, Long> last = acknowledgedAt.lowerEntry(millis);
         return last == null ? 0 : last.getValue();
     }
 
     @Nullable
-    Window window() {
+    PushWindow lastPushWindow() {
         return window;
     }
 }

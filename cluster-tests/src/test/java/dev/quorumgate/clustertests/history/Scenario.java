@@ -27,94 +27,94 @@ public final class Scenario {
      * The tolerance for push times, in seconds. As a double, a current Unix time has a resolution of a quarter of a
      * microsecond.
      */
-    private static final double RESOLUTION = 1e-6;
+    private static final double TOLERANCE_SECONDS = 1e-6;
 
     private final TestRun run;
     private final Supplier<List<NodeLog>> logs;
     private final Supplier<Response> finalScrape;
     private final History history = new History();
-    private final ScrapeWatch watch;
+    private final ScrapeMonitor scrapeMonitor;
     private final List<PushLoad> loads = new ArrayList<>();
     private final List<PushLoad> loadsThatMayFail = new ArrayList<>();
 
-    private Scenario(TestRun run, TestCluster cluster, Function<History, ScrapeWatch> watch) {
-        this(run, () -> cluster.all().stream().map(ClusterNode::log).toList(), cluster::awaitEqualStates, watch);
+    private Scenario(TestRun run, TestCluster cluster, Function<History, ScrapeMonitor> scrapeMonitor) {
+        this(run, () -> cluster.allNodes().stream().map(ClusterNode::log).toList(), cluster::awaitEqualStates, scrapeMonitor);
     }
 
     private Scenario(
             TestRun run,
             Supplier<List<NodeLog>> logs,
             Supplier<Response> finalScrape,
-            Function<History, ScrapeWatch> watch) {
+            Function<History, ScrapeMonitor> scrapeMonitor) {
         this.run = run;
         this.logs = logs;
         this.finalScrape = finalScrape;
-        this.watch = watch.apply(history);
-        run.atEnd(this.watch::end);
+        this.scrapeMonitor = scrapeMonitor.apply(history);
+        run.addCleanup(this.scrapeMonitor::stop);
     }
 
     /** Starts a scenario that continuously scrapes all nodes. */
-    public static Scenario begin(TestRun run, TestCluster cluster) {
-        return begin(run, cluster, 1);
+    public static Scenario start(TestRun run, TestCluster cluster) {
+        return start(run, cluster, 1);
     }
 
     /** Starts a scenario that continuously scrapes each node with several concurrent clients. */
-    public static Scenario begin(TestRun run, TestCluster cluster, int scrapersEach) {
-        return new Scenario(run, cluster, history -> ScrapeWatch.start(history, cluster.all(), scrapersEach));
+    public static Scenario start(TestRun run, TestCluster cluster, int scrapersPerNode) {
+        return new Scenario(run, cluster, history -> ScrapeMonitor.start(history, cluster.allNodes(), scrapersPerNode));
     }
 
     /**
      * Starts a scenario that scrapes only through a load balancer. A direct scrape of a node that cannot confirm its
      * state would fail, and the node would count the failure.
      */
-    public static Scenario beginBehind(TestRun run, TestCluster cluster, Gateway balancer) {
-        return new Scenario(run, cluster, history -> ScrapeWatch.behind(history, balancer));
+    public static Scenario startBehindBalancer(TestRun run, TestCluster cluster, Gateway balancer) {
+        return new Scenario(run, cluster, history -> ScrapeMonitor.startBehindBalancer(history, balancer));
     }
 
     /**
      * Starts a scenario that scrapes through the load balancer of machines that were set up with the manual's commands.
      */
-    public static Scenario beginBehind(TestRun run, Machines machines) {
-        Gateway balancer = machines.scraper(Machines.GATEWAY);
+    public static Scenario startBehindBalancer(TestRun run, Machines machines) {
+        Gateway balancer = machines.scrapeClient(Machines.GATEWAY);
         return new Scenario(
                 run,
                 machines::logs,
                 () -> balancer.scrapePushedAsync().join(),
-                history -> ScrapeWatch.behind(history, balancer));
+                history -> ScrapeMonitor.startBehindBalancer(history, balancer));
     }
 
     /** Starts a push load in which every push must succeed. */
-    public PushLoad load(List<ClusterNode> targets) {
-        return load(targets, 0);
+    public PushLoad startLoad(List<ClusterNode> targets) {
+        return startLoad(targets, 0);
     }
 
     /** Starts a push load in which every push must succeed, with bodies padded by the given number of bytes. */
-    public PushLoad load(List<ClusterNode> targets, int paddingBytes) {
-        return begun(loads, "load", PushLoad.gateways(targets), paddingBytes);
+    public PushLoad startLoad(List<ClusterNode> targets, int paddingBytes) {
+        return startAndRegisterLoad(loads, "load", PushLoad.gateways(targets), paddingBytes);
     }
 
     /** Starts a push load through a load balancer. Every push must succeed. */
-    public PushLoad load(Gateway balancer) {
-        return begun(loads, "load", List.of(balancer), 0);
+    public PushLoad startLoad(Gateway balancer) {
+        return startAndRegisterLoad(loads, "load", List.of(balancer), 0);
     }
 
     /** Starts a push load for nodes that may go down. Pushes may fail, but acknowledged pushes must not be lost. */
-    public PushLoad recklessLoad(List<ClusterNode> targets) {
-        return begun(loadsThatMayFail, "reckless", PushLoad.gateways(targets), 0);
+    public PushLoad startBestEffortLoad(List<ClusterNode> targets) {
+        return startAndRegisterLoad(loadsThatMayFail, "reckless", PushLoad.gateways(targets), 0);
     }
 
     /**
      * Starts a push load through a load balancer, in which pushes may fail. Scenarios that share a cluster must use
      * different load names.
      */
-    public PushLoad recklessLoad(String name, Gateway balancer) {
-        return begun(loadsThatMayFail, name, List.of(balancer), 0);
+    public PushLoad startBestEffortLoad(String name, Gateway balancer) {
+        return startAndRegisterLoad(loadsThatMayFail, name, List.of(balancer), 0);
     }
 
-    private PushLoad begun(List<PushLoad> all, String name, List<Gateway> targets, int paddingBytes) {
-        PushLoad load = PushLoad.start(name + all.size(), history, targets, paddingBytes);
-        run.atEnd(load::end);
-        all.add(load);
+    private PushLoad startAndRegisterLoad(List<PushLoad> registry, String name, List<Gateway> targets, int paddingBytes) {
+        PushLoad load = PushLoad.start(name + registry.size(), history, targets, paddingBytes);
+        run.addCleanup(load::stop);
+        registry.add(load);
         return load;
     }
 
@@ -122,8 +122,8 @@ public final class Scenario {
         return history;
     }
 
-    public ScrapeWatch watch() {
-        return watch;
+    public ScrapeMonitor scrapeMonitor() {
+        return scrapeMonitor;
     }
 
     /** Returns the highest Raft term for which a node logged a leader. */
@@ -132,32 +132,32 @@ public final class Scenario {
     }
 
     /** Stops all push loads and scrapers. */
-    public void end() throws InterruptedException {
+    public void stop() throws InterruptedException {
         for (PushLoad load : loads) {
-            load.end();
+            load.stop();
         }
         for (PushLoad load : loadsThatMayFail) {
-            load.end();
+            load.stop();
         }
-        watch.end();
+        scrapeMonitor.stop();
     }
 
     /** Stops all push loads and scrapers, waits for the replicas to converge, and checks all consistency invariants. */
-    public void endAndCheck() throws InterruptedException {
-        end();
-        Response last = finalScrape.get();
-        Exposition shown = Exposition.parse(last.text());
-        tell();
+    public void stopAndVerify() throws InterruptedException {
+        stop();
+        Response lastScrape = finalScrape.get();
+        Exposition exposition = Exposition.parse(lastScrape.text());
+        logSummary();
         SoftAssertions softly = new SoftAssertions();
         softly.assertThat(loads)
                 .allSatisfy(load ->
                         assertThat(load.failures()).as("pushes that failed").isEmpty());
-        softly.assertThat(history.firstWrongs())
-                .as("%d scrapes were wrong, of %d", history.wrongScrapes(), history.scrapes())
+        softly.assertThat(history.firstViolations())
+                .as("%d scrapes were wrong, of %d", history.invalidScrapeCount(), history.scrapeCount())
                 .isEmpty();
         for (Register register : history.registers()) {
-            checkValue(softly, register, shown);
-            checkPushTime(softly, register, shown);
+            checkValue(softly, register, exposition);
+            checkPushTime(softly, register, exposition);
         }
         softly.assertThat(LeadersByTerm.of(logs.get()))
                 .as("leaders in the logs, by term")
@@ -165,36 +165,36 @@ public final class Scenario {
                 .allSatisfy((term, leaders) ->
                         assertThat(leaders).as("leaders of term %d", term).hasSize(1));
         softly.assertAll();
-        assertThat(history.scrapes()).as("scrapes that were judged").isPositive();
+        assertThat(history.scrapeCount()).as("scrapes that were judged").isPositive();
     }
 
-    private void tell() {
+    private void logSummary() {
         for (PushLoad load : loads) {
-            run.note("%d pushes acknowledged, %d failed, the slowest took %d ms"
+            run.logNote("%d pushes acknowledged, %d failed, the slowest took %d ms"
                     .formatted(
-                            load.acknowledged(),
+                            load.acknowledgedCount(),
                             load.failures().size(),
-                            load.slowest().toMillis()));
+                            load.maxLatency().toMillis()));
         }
         for (PushLoad load : loadsThatMayFail) {
-            run.note("%d pushes acknowledged by nodes that go down, %d failed"
-                    .formatted(load.acknowledged(), load.failures().size()));
+            run.logNote("%d pushes acknowledged by nodes that go down, %d failed"
+                    .formatted(load.acknowledgedCount(), load.failures().size()));
         }
-        run.note("%d scrapes judged, %d answered 503, %d broken off, %d wrong; leaders by term %s"
+        run.logNote("%d scrapes judged, %d answered 503, %d broken off, %d wrong; leaders by term %s"
                 .formatted(
-                        history.scrapes(),
-                        watch.unavailable(),
-                        watch.failures().size(),
-                        history.wrongScrapes(),
+                        history.scrapeCount(),
+                        scrapeMonitor.unavailableCount(),
+                        scrapeMonitor.failures().size(),
+                        history.invalidScrapeCount(),
                         LeadersByTerm.of(logs.get())));
     }
 
     /** Checks that a series has its last acknowledged value, or the value of a later push with an unknown outcome. */
-    private static void checkValue(SoftAssertions softly, Register register, Exposition shown) {
-        double value = shown.samples().getOrDefault(register.series(), 0.0);
-        double acknowledged = register.acknowledged();
-        if (register.isInDoubt()) {
-            softly.assertThat(value).as(register.series()).isIn(acknowledged, (double) register.sent());
+    private static void checkValue(SoftAssertions softly, Register register, Exposition exposition) {
+        double value = exposition.samples().getOrDefault(register.series(), 0.0);
+        double acknowledged = register.lastAcknowledgedValue();
+        if (register.hasUnknownOutcome()) {
+            softly.assertThat(value).as(register.series()).isIn(acknowledged, (double) register.lastSentValue());
         } else {
             softly.assertThat(value).as(register.series()).isEqualTo(acknowledged);
         }
@@ -204,16 +204,16 @@ public final class Scenario {
      * Checks that the push time lies between the last push's request and response. A push that was applied again after
      * its response would have a later time.
      */
-    private static void checkPushTime(SoftAssertions softly, Register register, Exposition shown) {
-        Register.Window window = register.window();
-        if (window != null && !register.isInDoubt() && register.acknowledged() == register.sent()) {
-            softly.assertThat(shown.value(register.pushTimeSeries()))
+    private static void checkPushTime(SoftAssertions softly, Register register, Exposition exposition) {
+        Register.PushWindow window = register.lastPushWindow();
+        if (window != null && !register.hasUnknownOutcome() && register.lastAcknowledgedValue() == register.lastSentValue()) {
+            softly.assertThat(exposition.value(register.pushTimeSeries()))
                     .as(register.pushTimeSeries())
-                    .isBetween(seconds(window.sent()) - RESOLUTION, seconds(window.answered()) + RESOLUTION);
+                    .isBetween(toEpochSeconds(window.lastSentValue()) - TOLERANCE_SECONDS, toEpochSeconds(window.responded()) + TOLERANCE_SECONDS);
         }
     }
 
-    private static double seconds(Instant instant) {
+    private static double toEpochSeconds(Instant instant) {
         return instant.getEpochSecond() + instant.getNano() / NANOS_PER_SECOND;
     }
 }

@@ -32,25 +32,25 @@ public final class ShortRuns implements AutoCloseable {
     private final List<Gateway> nodes;
     private final ExecutorService threads = Executors.newFixedThreadPool(HOSTS);
     private final List<Future<Integer>> hosts = new ArrayList<>();
-    private volatile boolean isEnding;
+    private volatile boolean isStopping;
 
     public ShortRuns(List<Gateway> nodes) {
         this.nodes = nodes;
-        IntStream.range(0, HOSTS).forEach(host -> hosts.add(threads.submit(() -> runOn(host))));
+        IntStream.range(0, HOSTS).forEach(host -> hosts.add(threads.submit(() -> simulateHost(host))));
     }
 
-    private int runOn(int host) {
+    private int simulateHost(int host) {
         Random random = new Random(host);
         int runs = 0;
-        for (; !isEnding; runs++) {
+        for (; !isStopping; runs++) {
             String id = UUID.randomUUID().toString();
-            send(random, "/v1/metrics", EXPORT.replace("ID", id));
-            send(random, "/ping/job/pinging/instance/h" + host + "/0?rid=" + id, "");
+            sendUntilAcknowledged(random, "/v1/metrics", EXPORT.replace("ID", id));
+            sendUntilAcknowledged(random, "/ping/job/pinging/instance/h" + host + "/0?rid=" + id, "");
         }
         return runs;
     }
 
-    private void send(Random random, String path, String body) {
+    private void sendUntilAcknowledged(Random random, String path, String body) {
         Awaitility.await(path + " is acknowledged")
                 .atMost(Duration.ofMinutes(8))
                 .pollInSameThread()
@@ -68,7 +68,7 @@ public final class ShortRuns implements AutoCloseable {
      * the number of runs.
      */
     public int finish() throws InterruptedException, ExecutionException, IOException {
-        isEnding = true;
+        isStopping = true;
         int runs = 0;
         for (Future<Integer> host : hosts) {
             runs += host.get();
@@ -86,7 +86,7 @@ public final class ShortRuns implements AutoCloseable {
 
     @Override
     public void close() {
-        isEnding = true;
+        isStopping = true;
         threads.shutdownNow();
     }
 }

@@ -38,16 +38,16 @@ public final class TimedPushes {
                 .toList();
     }
 
-    public int awaitFailures() {
+    public int awaitFailureCount() {
         return acknowledgements.size() - awaitAcknowledged().size();
     }
 
     public String awaitSummary() {
-        long slowest = acknowledgements.stream()
+        long maxLatencyMillis = acknowledgements.stream()
                 .flatMap(each -> each.join().stream())
                 .mapToLong(response -> response.latency().toMillis())
                 .max()
                 .orElse(0);
-        return "%s %d/%d (%d ms)".formatted(job, awaitAcknowledged().size(), acknowledgements.size(), slowest);
+        return "%s %d/%d (%d ms)".formatted(job, awaitAcknowledged().size(), acknowledgements.size(), maxLatencyMillis);
     }
 }

@@ -11,43 +11,43 @@ public final class Timeline {
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     private final List<Failure> failures = new ArrayList<>();
-    private Instant lastSuccessBegun = Instant.MIN;
-    private Instant lastTroubleEnded = Instant.MIN;
+    private Instant lastSuccessStart = Instant.MIN;
+    private Instant lastDisruptionEnd = Instant.MIN;
 
     /** A request that did not return 200. */
-    public record Failure(Instant begun, String why) {}
+    public record Failure(Instant startTime, String reason) {}
 
-    synchronized void answered(Instant begun, Response response) {
+    synchronized void recordResponse(Instant startTime, Response response) {
         if (response.status() != 200) {
-            failed(begun, response.toString());
+            recordFailure(startTime, response.toString());
             return;
         }
-        if (begun.isAfter(lastSuccessBegun)) {
-            lastSuccessBegun = begun;
+        if (startTime.isAfter(lastSuccessStart)) {
+            lastSuccessStart = startTime;
         }
         if (response.latency().compareTo(SLOW) > 0) {
-            lastTroubleEnded = Instant.now();
+            lastDisruptionEnd = Instant.now();
         }
     }
 
-    synchronized void failed(Instant begun, String why) {
-        failures.add(new Failure(begun, why));
-        lastTroubleEnded = Instant.now();
+    synchronized void recordFailure(Instant startTime, String reason) {
+        failures.add(new Failure(startTime, reason));
+        lastDisruptionEnd = Instant.now();
     }
 
-    public synchronized boolean hasSuccessBegunAfter(Instant time) {
-        return lastSuccessBegun.isAfter(time);
+    public synchronized boolean hasSuccessStartedAfter(Instant time) {
+        return lastSuccessStart.isAfter(time);
     }
 
-    public synchronized List<Failure> failuresBegunAfter(Instant time) {
-        return failures.stream().filter(each -> each.begun().isAfter(time)).toList();
+    public synchronized List<Failure> failuresStartedAfter(Instant time) {
+        return failures.stream().filter(each -> each.startTime().isAfter(time)).toList();
     }
 
     /**
      * Returns the duration from {@code time} to the end of the last request that failed or took over a second, or zero
      * if none has since then.
      */
-    public synchronized Duration troubleSince(Instant time) {
-        return lastTroubleEnded.isAfter(time) ? Duration.between(time, lastTroubleEnded) : Duration.ZERO;
+    public synchronized Duration disruptionSince(Instant time) {
+        return lastDisruptionEnd.isAfter(time) ? Duration.between(time, lastDisruptionEnd) : Duration.ZERO;
     }
 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.kubernetes.Jobs;
+import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.nio.file.Files;
@@ -29,10 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class InstallationTest {
     @Test
-    void onOneMachineAfterAWrongImage(TestRun run) throws Exception {
+    void installsOnSingleMachineAfterWrongImageIsCorrected(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 1);
         Path tls = run.directory("tls");
-        Certificates.make(
+        Certificates.create(
                 tls,
                 "old=quorumgate",
                 "new=renewed",
@@ -47,9 +47,9 @@ class InstallationTest {
                                 + " --values=docker/helm/quorumgate/examples/{tls,node-tls,password}.yaml"))
                 .contains("no registry has the image");
         cluster.run("kubectl wait --for=jsonpath={.status.replicas}=3 statefulset/quorumgate");
-        cluster.run(String.join(" && ", Kubernetes.commands("Install").subList(0, 2)));
-        String notes = cluster.upgrade("--set image.registry=registry.example.org,image.tag="
-                + Kubernetes.commands("Install").get(1).replaceFirst(".*:", ""));
+        cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
+        String notes = cluster.helmUpgrade("--set image.registry=registry.example.org,image.tag="
+                + Kubernetes.guideCommands("Install").get(1).replaceFirst(".*:", ""));
         cluster.run(notes.lines()
                 .filter(line -> line.contains("kubectl delete pod"))
                 .findFirst()
@@ -72,17 +72,17 @@ class InstallationTest {
         // Delete a follower's pod, because a new leader would need DNS to reach the other members.
         cluster.run("kubectl exec quorumgate-0 -- quorumgate leader transfer quorumgate-0");
         cluster.run("pkill coredns && kubectl delete pod quorumgate-1 --timeout=90s");
-        assertThat(cluster.log("quorumgate-1"))
+        assertThat(cluster.readPodLog("quorumgate-1"))
                 .as("the preStop hook, without DNS")
                 .contains("quorumgate-1 may be stopped now");
     }
 
     @Test
-    void onTwoWorkersBesideATaintedControlPlane(TestRun run) throws Exception {
+    void schedulesOnTwoWorkersIfControlPlaneIsTainted(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 3);
         cluster.run("kubectl taint node m1 node-role.kubernetes.io/control-plane:NoSchedule");
 
-        cluster.follow("Install");
+        cluster.runGuideSection("Install");
 
         assertThat(cluster.run(
                         "kubectl get pod -l app.kubernetes.io/name=quorumgate -o 'jsonpath={.items[*].spec.nodeName}'"))
@@ -91,24 +91,24 @@ class InstallationTest {
     }
 
     @Test
-    void helmAdoptsThePlainManifest(TestRun run) throws Exception {
+    void helmAdoptsPlainManifest(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 3);
         cluster.run("sed -n 's/^#   //p' docker/kubernetes/quorumgate.yaml | grep -v 'kubectl exec' | bash -e");
         cluster.awaitRollout();
-        Jobs jobs = new Jobs(cluster);
+        PushWorkload jobs = new PushWorkload(cluster);
 
         jobs.pushDuring(() -> {
-            cluster.follow("Without Helm");
+            cluster.runGuideSection("Without Helm");
             cluster.awaitRollout();
         });
         jobs.pushDuring(() -> {
-            cluster.run(Kubernetes.commands("Client IP addresses").get(0) + " --set podAntiAffinity=hard");
+            cluster.run(Kubernetes.guideCommands("Client IP addresses").get(0) + " --set podAntiAffinity=hard");
             cluster.awaitRollout();
         });
 
-        cluster.upgrade("--set balancer.kind=Deployment");
+        cluster.helmUpgrade("--set balancer.kind=Deployment");
         cluster.run("kubectl rollout status deployment/quorumgate-balancer");
-        jobs.assertAllAreStored();
+        jobs.assertAllPushesStored();
         String client = cluster.run("kubectl get pod quorumgate-0 -o jsonpath={.status.podIP}");
         cluster.run("kubectl exec quorumgate-0 -- curl -fsS -X DELETE http://quorumgate:9091/metrics/job/m2-1");
         awaitOutput(
@@ -125,11 +125,11 @@ class InstallationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Deployment", "StatefulSet"})
-    void replacesARunningPushgateway(String kind, TestRun run) throws Exception {
+    void replacesRunningPushgateway(String kind, TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 1);
         String name = "pg-prometheus-pushgateway";
-        cluster.run(String.join(" && ", Kubernetes.commands("Install").subList(0, 2)));
-        cluster.run("install -D " + ClientTools.peer("pushgateway") + " $LAB/registry/pushgateway/bin/entrypoint");
+        cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
+        cluster.run("install -D " + ClientTools.fetchProgram("pushgateway") + " $LAB/registry/pushgateway/bin/entrypoint");
         cluster.run("helm install pg cluster-tests/src/test/kubernetes/pushgateway-chart --wait --set kind=" + kind);
         List<String> pods = List.of(cluster.run("kubectl get pod -o 'jsonpath={.items[*].status.podIP}'")
                 .split(" "));
@@ -144,7 +144,7 @@ class InstallationTest {
     runAsStatefulSet: %b
     """.formatted(kind.equals("StatefulSet")));
 
-        for (String line : Kubernetes.commands("From a " + kind)) {
+        for (String line : Kubernetes.guideCommands("From a " + kind)) {
             cluster.run("name=" + name + "; " + line.replace("values.yaml", values.toString()));
         }
 
@@ -161,9 +161,9 @@ class InstallationTest {
                 });
     }
 
-    private static void awaitOutput(Kubernetes cluster, String line, String end) {
+    private static void awaitOutput(Kubernetes cluster, String line, String expectedSuffix) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(cluster.attempt(line).output()).endsWith(end));
+                .untilAsserted(() -> assertThat(cluster.runUnchecked(line).output()).endsWith(expectedSuffix));
     }
 }

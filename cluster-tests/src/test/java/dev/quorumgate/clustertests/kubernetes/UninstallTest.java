@@ -17,31 +17,31 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class UninstallTest {
-    private static final String AWAIT_END =
+    private static final String AWAIT_POD_DELETION =
             "kubectl wait --for=delete pod -l app.kubernetes.io/name=quorumgate --timeout=90s";
 
     @Test
-    void aScaleToZeroEnds(TestRun run) throws Exception {
+    void scalingToZeroTerminatesAllPods(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 1);
-        cluster.follow("Install");
+        cluster.runGuideSection("Install");
 
-        cluster.run("kubectl scale statefulset quorumgate --replicas=0 && " + AWAIT_END);
+        cluster.run("kubectl scale statefulset quorumgate --replicas=0 && " + AWAIT_POD_DELETION);
     }
 
     @Test
-    void theLastTwoPodsWaitUntilTheUninstall(TestRun run) throws Exception {
+    void podsNeededForQuorumKeepRunningUntilUninstall(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 1);
-        cluster.follow("Install");
+        cluster.runGuideSection("Install");
         cluster.run("kubectl scale statefulset quorumgate --replicas=2");
         cluster.run("kubectl wait --for=delete pod quorumgate-2 --timeout=90s");
 
         cluster.run("kubectl delete pod quorumgate-0 quorumgate-1 --wait=false");
         await().during(Duration.ofSeconds(35))
                 .atMost(Duration.ofSeconds(90))
-                .untilAsserted(() -> assertThat(cluster.log("quorumgate-0") + cluster.log("quorumgate-1"))
+                .untilAsserted(() -> assertThat(cluster.readPodLog("quorumgate-0") + cluster.readPodLog("quorumgate-1"))
                         .contains("waiting: without quorumgate-0", "waiting: without quorumgate-1")
                         .doesNotContain("may be stopped now", "Terminated"));
 
-        cluster.run("helm uninstall quorumgate && " + AWAIT_END);
+        cluster.run("helm uninstall quorumgate && " + AWAIT_POD_DELETION);
     }
 }

@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,7 @@ class BodySizeTest {
 
     @Tag("long")
     @Test
-    void aNodeWithASmallerLimitReadsItsLog(TestRun run) throws Exception {
+    void replaysLargePushAfterRestartWithSmallerLimit(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .program(LARGE_HEAP)
@@ -34,7 +34,7 @@ class BodySizeTest {
         ClusterNode node = cluster.node("n1");
         node.start();
         TestCluster.awaitReady(node);
-        assertThat(node.gateway().push("/job/large", body(20)).status()).isEqualTo(200);
+        assertThat(node.gateway().push("/job/large", randomBody(20)).status()).isEqualTo(200);
         node.kill();
 
         ClusterNode smaller = run.cluster()
@@ -46,7 +46,7 @@ class BodySizeTest {
 
         TestCluster.awaitReady(smaller);
         assertThat(smaller.gateway().scrapePushed().text()).contains("job=\"large\"");
-        assertThat(smaller.gateway().push("/job/a", body(2)).status()).isEqualTo(413);
+        assertThat(smaller.gateway().push("/job/a", randomBody(2)).status()).isEqualTo(413);
     }
 
     @Tag("long")
@@ -55,22 +55,22 @@ class BodySizeTest {
         TestCluster cluster = run.cluster()
                 .program(LARGE_HEAP)
                 .flags("--push.max-body-size=1MiB")
-                .flagsOf("n1", "--push.max-body-size=6MiB")
-                .flagsOf("n2", "--push.max-body-size=24MiB")
+                .nodeFlags("n1", "--push.max-body-size=6MiB")
+                .nodeFlags("n2", "--push.max-body-size=24MiB")
                 .start();
 
         for (String leader : new String[] {"n1", "n2", "n3"}) {
             if (!cluster.leader().name().equals(leader)) {
-                cluster.cli().require("leader", "transfer", leader);
+                cluster.cli().runChecked("leader", "transfer", leader);
             }
-            assertThat(cluster.node("n1").gateway().push("/job/a", body(5)).status())
+            assertThat(cluster.node("n1").gateway().push("/job/a", randomBody(5)).status())
                     .as("led by " + leader)
                     .isEqualTo(200);
 
             // The other members report their size limits once a second.
-            Waiting.until("n2 refuses what the others cannot store", () -> {
+            Await.until("n2 refuses what the others cannot store", () -> {
                 CompletableFuture<Response> tooLarge =
-                        cluster.node("n2").gateway().pushAsync("/job/b", body(23));
+                        cluster.node("n2").gateway().pushAsync("/job/b", randomBody(23));
                 assertThat(cluster.node("n3").gateway().push("/job/c", "m 1\n").status())
                         .isEqualTo(200);
                 Response response = tooLarge.join();
@@ -84,7 +84,7 @@ class BodySizeTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"--log.level=info", "--check=config"})
-    void aLimitThatTheMemoryCannotHoldIsRefused(String flag, TestRun run) throws Exception {
+    void rejectsLimitTooLargeForHeap(String flag, TestRun run) throws Exception {
         ClusterNode node = run.cluster()
                 .nodes(1)
                 .program(Program.withHeap("51m"))
@@ -95,11 +95,11 @@ class BodySizeTest {
         node.start();
 
         assertThat(node.process().awaitExit()).isNotZero();
-        node.log().awaitSaying("--push.max-body-size: this size needs a heap of more than 72 MiB");
+        node.log().awaitMessage("--push.max-body-size: this size needs a heap of more than 72 MiB");
     }
 
     /** Builds a push body of random characters, which the Raft log cannot compress below 80% of its size. */
-    private static String body(int mebibytes) {
+    private static String randomBody(int mebibytes) {
         return new Random(1)
                         .ints(mebibytes * MEBIBYTE - MEBIBYTE / 2, '!', '~')
                         .map(each -> each == '\\' ? '~' : each)

@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
  * Generates an endless sequence of pushes with new series. The seed selects the main data shape, such as many small
  * groups, and consecutive seeds select different shapes. A tenth of the requests have a random shape.
  *
- * <p>Each request fits into a 96 MiB heap. The node must run with {@link #FLAG}. Not thread-safe.
+ * <p>Each request fits into a 96 MiB heap. The node must run with {@link #UTF8_NAMES_FLAG}. Not thread-safe.
  */
 public final class DataShapes {
-    static final String FLAG = "--push.enable-utf8-names";
+    static final String UTF8_NAMES_FLAG = "--push.enable-utf8-names";
 
     private static final String PROTOBUF =
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited";
@@ -51,22 +51,22 @@ public final class DataShapes {
     }
 
     private final Random random;
-    private final Shape main;
+    private final Shape mainShape;
     private final Map<String, Long> seriesByJob = new TreeMap<>();
     private int requests;
     private long series;
 
     DataShapes(long seed) {
         this.random = new Random(seed);
-        this.main = SHAPES.get(Math.floorMod(seed, SHAPES.size()));
+        this.mainShape = SHAPES.get(Math.floorMod(seed, SHAPES.size()));
     }
 
-    Shape main() {
-        return main;
+    Shape mainShape() {
+        return mainShape;
     }
 
     /** Returns the number of acknowledged series. A histogram counts as one. */
-    long series() {
+    long seriesCount() {
         return series;
     }
 
@@ -84,30 +84,30 @@ public final class DataShapes {
     /** Sends the next push request. The first request always creates a huge group. */
     Response pushNext(Gateway gateway) throws IOException, InterruptedException {
         int id = requests++;
-        Shape shape = random.nextInt(10) == 0 ? SHAPES.get(random.nextInt(SHAPES.size())) : main;
+        Shape shape = random.nextInt(10) == 0 ? SHAPES.get(random.nextInt(SHAPES.size())) : mainShape;
         int size = 4000 + random.nextInt(8000);
         return switch (id == 0 ? Shape.HUGE_GROUPS : shape) {
             case SMALL_GROUPS ->
                 pushGroups(gateway, 10, i -> Map.of("job", "small" + i % 50, "instance", "host-" + id + "-" + i));
             case MANY_JOBS -> pushGroups(gateway, 1, i -> Map.of("job", "job-" + id + "-" + i));
-            case MIXED_LABEL_SETS -> pushGroups(gateway, 1 + random.nextInt(20), i -> mixedLabels(id + "-" + i));
+            case MIXED_LABEL_SETS -> pushGroups(gateway, 1 + random.nextInt(20), i -> randomGroupingLabels(id + "-" + i));
             case HUGE_GROUPS ->
                 pushText(
                         gateway,
                         "huge" + id,
                         size,
                         "# TYPE requests_total counter\n"
-                                + lines(
+                                + joinLines(
                                         size,
                                         i -> "requests_total{path=\"/p/" + id + "/" + i + "\",code=\"200\"} " + i));
             case MANY_NAMES ->
-                pushText(gateway, "names" + id / 45, 1000, lines(1000, i -> "name_" + id + "_" + i + " " + i));
+                pushText(gateway, "names" + id / 45, 1000, joinLines(1000, i -> "name_" + id + "_" + i + " " + i));
             case DOTTED_NAMES ->
                 pushText(
                         gateway,
                         "dotted" + id,
                         size,
-                        lines(
+                        joinLines(
                                 size,
                                 i -> "{\"http.requests\",\"url" + ".-_".charAt(i % 3) + "path\"=\"/" + i / 2 + "\"} "
                                         + i));
@@ -119,12 +119,12 @@ public final class DataShapes {
                                 gateway,
                                 "long" + id,
                                 1,
-                                "# TYPE size histogram\n" + lines(2 * size, i -> "size_bucket{le=\"" + i + "\"} " + i)
+                                "# TYPE size histogram\n" + joinLines(2 * size, i -> "size_bucket{le=\"" + i + "\"} " + i)
                                         + "size_sum 1\nsize_count " + 2 * size + "\n");
         };
     }
 
-    private Map<String, String> mixedLabels(String id) {
+    private Map<String, String> randomGroupingLabels(String id) {
         Map<String, String> labels = new TreeMap<>(Map.of("job", "mixed", "run", id));
         for (String name : List.of("instance", "zone", "repo", "stage")) {
             if (random.nextBoolean()) {
@@ -138,7 +138,7 @@ public final class DataShapes {
             throws IOException, InterruptedException {
         List<Map<String, Object>> pushes = new ArrayList<>();
         for (int i = 0; i < GROUPS_PER_REQUEST; i++) {
-            String body = lines(families, family -> "batch_metric_" + family + " " + random.nextInt(1_000_000));
+            String body = joinLines(families, family -> "batch_metric_" + family + " " + random.nextInt(1_000_000));
             pushes.add(Map.of("labels", labels.apply(i), "method", "PUT", "body", body));
         }
         Response response =
@@ -149,12 +149,12 @@ public final class DataShapes {
 
     private Response pushText(Gateway gateway, String job, int count, String body)
             throws IOException, InterruptedException {
-        return counted(gateway.pushAdd("/job/" + job, body), job, count);
+        return countIfAcknowledged(gateway.pushAdd("/job/" + job, body), job, count);
     }
 
     private Response pushNative(Gateway gateway, String job, int count, int buckets)
             throws IOException, InterruptedException {
-        return counted(pushNativeHistograms(gateway, "/job/" + job, count, buckets), job, count);
+        return countIfAcknowledged(pushNativeHistograms(gateway, "/job/" + job, count, buckets), job, count);
     }
 
     public static Response pushNativeHistograms(Gateway gateway, String group, int count, int buckets)
@@ -177,7 +177,7 @@ public final class DataShapes {
         return gateway.push(group, PROTOBUF, body.toByteArray());
     }
 
-    private Response counted(Response response, String job, long count) {
+    private Response countIfAcknowledged(Response response, String job, long count) {
         if (response.status() == 200) {
             series += count;
             seriesByJob.merge(job, count, Long::sum);
@@ -185,7 +185,7 @@ public final class DataShapes {
         return response;
     }
 
-    private static String lines(int count, IntFunction<String> line) {
+    private static String joinLines(int count, IntFunction<String> line) {
         return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -49,31 +49,31 @@ class FullHeapTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void everyReadWorksAfterTheFirstRefusal(long seed, TestRun run) throws Exception {
-        TestCluster cluster = start(run);
+    void allReadsSucceedWithFullHeap(long seed, TestRun run) throws Exception {
+        TestCluster cluster = startSmallHeapNode(run);
         ClusterNode node = cluster.node("n1");
         DataShapes data = new DataShapes(seed);
         Response response = data.pushNext(node.gateway());
         while (response.status() == 200) {
             response = data.pushNext(node.gateway());
         }
-        run.note("seed " + seed + ": " + data.series() + " series, mainly " + data.main());
+        run.logNote("seed " + seed + ": " + data.seriesCount() + " series, mainly " + data.mainShape());
         assertThat(response.status()).as(response.text()).isEqualTo(507);
-        EveryRead read = new EveryRead(node.gateway());
+        ReadWorkload reads = new ReadWorkload(node.gateway());
 
-        read.scrapes();
-        assertThat(read.scrapedSeries()).isEqualTo(data.series());
-        read.apiAndPages(data.jobOfLargestGroup());
+        reads.scrapeInAllFormats();
+        assertThat(reads.countScrapedSeries()).isEqualTo(data.seriesCount());
+        reads.readApiAndWebUi(data.jobOfLargestGroup());
         node.kill(); // before the backup, so that startup replays the log
         node.start();
         TestCluster.awaitReady(node);
-        EveryRead.commands(
+        ReadWorkload.runReadCommands(
                 cluster.cli(), data.jobOfLargestGroup(), run.directory("backup").resolve("full.qgb"));
         node.kill();
         node.start();
         TestCluster.awaitReady(node);
 
-        assertThat(read.scrapedSeries()).isEqualTo(data.series());
+        assertThat(reads.countScrapedSeries()).isEqualTo(data.seriesCount());
         assertCommandsWork(cluster, data.jobOfLargestGroup());
     }
 
@@ -83,10 +83,10 @@ class FullHeapTest {
      */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void servesAJobWhoseOverdueChecksFillTheHeap(TestRun run) throws Exception {
+    void servesJobWhoseOverdueChecksFillHeap(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .nodes(1)
-                .prefixOf("n1", List.of("env", SMALL_HEAP.replace("96m", "64m")))
+                .commandPrefix("n1", List.of("env", SMALL_HEAP.replace("96m", "64m")))
                 .start();
         Gateway gateway = cluster.node("n1").gateway();
         cluster.cli().applyRules("rules: [{match: '{}', expected_every: 1s, grace: 1s, run_labels: []}]");
@@ -96,9 +96,9 @@ class FullHeapTest {
         }
         assertThat(response.status()).as(response.text()).isEqualTo(507);
 
-        EveryRead read = new EveryRead(gateway);
-        read.inParallel(6, List.of("/job?name=dag", "/api/v2/jobs?job=dag", "/", "/metrics"));
-        read.apiAndPages("dag");
+        ReadWorkload reads = new ReadWorkload(gateway);
+        reads.readConcurrently(6, List.of("/job?name=dag", "/api/v2/jobs?job=dag", "/", "/metrics"));
+        reads.readApiAndWebUi("dag");
 
         assertThat(gateway.get("/api/v2/jobs?job=dag").text()).contains("\"state\":\"overdue\"");
     }
@@ -115,7 +115,7 @@ class FullHeapTest {
     }
 
     /**
-     * Asserts that a rule change, a deletion and a wipe succeed on a full heap. {@code RandomShapesTest} in the
+     * Asserts that a rule change, a deletion and a wipe succeed on a full heap. {@code RandomWorkloadTest} in the
      * {@code node} module measures the work per log entry for these commands.
      */
     private static void assertCommandsWork(TestCluster cluster, String job) throws Exception {
@@ -124,11 +124,11 @@ class FullHeapTest {
                 .applyRules(IntStream.range(0, 100)
                         .mapToObj(i -> "- {match: '{job=~\".*" + i + "\"}', max_series: 100000000}\n")
                         .collect(Collectors.joining("", "rules:\n", "")));
-        cluster.cli().require("group", "delete", "--yes", "--match={job=~\"" + job + "|small1.*|job-1.*\"}");
+        cluster.cli().runChecked("group", "delete", "--yes", "--match={job=~\"" + job + "|small1.*|job-1.*\"}");
         assertThat(gateway.send("PUT", "/api/v1/admin/wipe", "").status()).isEqualTo(202);
 
-        assertThat(new EveryRead(gateway).scrapedSeries()).isZero();
-        Waiting.until(
+        assertThat(new ReadWorkload(gateway).countScrapedSeries()).isZero();
+        Await.until(
                 "pushes are accepted again",
                 () -> gateway.push("/job/again", "m 1\n").status() == 200);
         assertThat(cluster.node("n1").isRunning()).isTrue();
@@ -141,69 +141,69 @@ class FullHeapTest {
      */
     @ParameterizedTest(name = "{0} MiB")
     @ValueSource(ints = {96, 384})
-    void aFollowerWithAFullHeapInstallsASnapshot(int heapMebibytes, TestRun run) throws Exception {
-        TestCluster.Builder plan = run.cluster().flags(TestCluster.NO_ELECTION);
+    void followerWithFullHeapInstallsSnapshot(int heapMebibytes, TestRun run) throws Exception {
+        TestCluster.Builder builder = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT);
         // Only one follower gets the small heap, and only later: a full heap would make the cluster reject the pushes.
         Path options = Files.writeString(run.directory("jvm").resolve("options"), "");
         List.of("n1", "n2", "n3")
-                .forEach(name -> plan.prefixOf(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
-        TestCluster cluster = plan.start();
+                .forEach(name -> builder.commandPrefix(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
+        TestCluster cluster = builder.start();
         Gateway leader = cluster.leader().gateway();
-        ClusterNode away = cluster.followers().get(0);
-        pushAll(leader, 0);
-        assertThat(away.process().stop()).isZero();
-        List<ClusterNode> others = cluster.running();
+        ClusterNode follower = cluster.followers().get(0);
+        pushAllGroups(leader, 0);
+        assertThat(follower.process().stop()).isZero();
+        List<ClusterNode> others = cluster.runningNodes();
         Files.writeString(options, "-Xmx" + heapMebibytes + "m -XX:-UseSerialGC -XX:+UseG1GC");
-        away.start();
-        TestCluster.awaitReady(away);
-        EveryRead read = new EveryRead(away.gateway());
-        InputStream stalled = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
-        away.process().pause();
+        follower.start();
+        TestCluster.awaitReady(follower);
+        ReadWorkload reads = new ReadWorkload(follower.gateway());
+        InputStream stalled = reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity");
+        follower.process().pause();
 
         for (int value = 1; value <= 2; value++) {
-            pushAll(leader, value);
+            pushAllGroups(leader, value);
             for (ClusterNode node : others) {
-                Cli.of(run, List.of(node.address().admin())).require("snapshot", "create", node.name());
+                Cli.of(run, List.of(node.address().admin())).runChecked("snapshot", "create", node.name());
             }
         }
-        away.process().resume();
-        TestCluster.awaitReady(away);
+        follower.process().resume();
+        TestCluster.awaitReady(follower);
 
-        away.log().awaitSaying("installed a snapshot");
-        assertThat(read.scrapedSeries()).isEqualTo(new EveryRead(leader).scrapedSeries());
-        assertThatThrownBy(() -> EveryRead.checksum(stalled)).isInstanceOf(IOException.class);
+        follower.log().awaitMessage("installed a snapshot");
+        assertThat(reads.countScrapedSeries()).isEqualTo(new ReadWorkload(leader).countScrapedSeries());
+        assertThatThrownBy(() -> ReadWorkload.checksum(stalled)).isInstanceOf(IOException.class);
     }
 
     /** The old and the new values of the groups do not fit into the heap together. */
     @Test
-    void scrapersThatStandStillCauseNoRefusal(TestRun run) throws Exception {
-        TestCluster cluster = start(run);
+    void stalledScrapesDoNotCauseRejectedPushes(TestRun run) throws Exception {
+        TestCluster cluster = startSmallHeapNode(run);
         Gateway gateway = cluster.node("n1").gateway();
-        EveryRead read = new EveryRead(gateway);
-        pushAll(gateway, 0);
-        long before = EveryRead.checksum(read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity"));
+        ReadWorkload reads = new ReadWorkload(gateway);
+        pushAllGroups(gateway, 0);
+        long before = ReadWorkload.checksum(reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity"));
 
-        InputStream patient = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
-        InputStream outdated = read.open(EveryRead.PUSHED, EveryRead.TEXT, "identity");
+        InputStream slowScrape = reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity");
+        InputStream staleScrape = reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity");
         assertThat(gateway.push("/job/big0", "m 1\n").status()).isEqualTo(200);
-        assertThat(EveryRead.checksum(patient)).isEqualTo(before);
-        cluster.cli().require("verify"); // also retains a state view
-        pushAll(gateway, 1);
-        pushAll(gateway, 2);
+        assertThat(ReadWorkload.checksum(slowScrape)).isEqualTo(before);
+        cluster.cli().runChecked("verify"); // also retains a state view
+        pushAllGroups(gateway, 1);
+        pushAllGroups(gateway, 2);
 
-        assertThatThrownBy(() -> EveryRead.checksum(outdated)).isInstanceOf(IOException.class);
-        assertThat(cluster.node("n1").log().says("NOMEMORY")).isFalse();
+        assertThatThrownBy(() -> ReadWorkload.checksum(staleScrape)).isInstanceOf(IOException.class);
+        assertThat(cluster.node("n1").log().contains("NOMEMORY")).isFalse();
     }
 
-    private static TestCluster start(TestRun run) throws Exception {
+    private static TestCluster startSmallHeapNode(TestRun run) throws Exception {
         return run.cluster()
                 .nodes(1)
-                .flags(DataShapes.FLAG, "--web.enable-admin-api")
-                .prefixOf("n1", List.of("env", SMALL_HEAP))
+                .flags(DataShapes.UTF8_NAMES_FLAG, "--web.enable-admin-api")
+                .commandPrefix("n1", List.of("env", SMALL_HEAP))
                 .start();
     }
 
-    private static void pushAll(Gateway gateway, int value) throws Exception {
+    private static void pushAllGroups(Gateway gateway, int value) throws Exception {
         String body = IntStream.range(0, 2000)
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + value + "\n")
                 .collect(Collectors.joining());

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class LargeCommandsTest {
     private static final int GROUPS = 20_000;
-    private static final String LAST = ManyGroups.path("ci", GROUPS - 1);
+    private static final String LAST_GROUP_PATH = ManyGroups.path("ci", GROUPS - 1);
 
     @Tag("long")
     @Test
-    void aDeletionIsAnsweredAfterAChangeOfTheLeaderAndIsUndoneAsOne(TestRun run) throws Exception {
-        TestCluster cluster = filled(run);
+    void deletionSurvivesLeaderFailoverAndIsRestorableBySingleId(TestRun run) throws Exception {
+        TestCluster cluster = startPopulatedCluster(run);
         ClusterNode leader = cluster.leader();
         ClusterNode follower = cluster.followers().get(0);
 
         CompletableFuture<Response> deletion = ManyGroups.delete(follower.gateway(), "ci");
         awaitPartlyDeleted(follower);
-        assertThat(follower.gateway().push(LAST, "spared 1\n").status()).isEqualTo(200);
+        assertThat(follower.gateway().push(LAST_GROUP_PATH, "spared 1\n").status()).isEqualTo(200);
         leader.kill();
         assertThat(deletion).isNotDone();
 
@@ -49,7 +49,7 @@ class LargeCommandsTest {
         assertThat(restorable).isGreaterThan(GROUPS / 4);
         assertThat(cluster.awaitEqualStates().text()).contains("spared{").doesNotContain("metric_0");
         JsonObject listed = cluster.cli()
-                .require("group", "restore", "--dry-run", "-o", "json")
+                .runChecked("group", "restore", "--dry-run", "-o", "json")
                 .json();
         assertThat(listed.getAsJsonArray("deletions")).hasSize(1);
         String id = listed.getAsJsonArray("deletions")
@@ -57,7 +57,7 @@ class LargeCommandsTest {
                 .getAsJsonObject()
                 .get("id")
                 .getAsString();
-        assertThat(cluster.cli().require("group", "restore", "--deletion=" + id).out())
+        assertThat(cluster.cli().runChecked("group", "restore", "--deletion=" + id).out())
                 .containsPattern("restored +" + restorable + "\n");
         leader.start();
         cluster.awaitAllReady();
@@ -66,27 +66,27 @@ class LargeCommandsTest {
 
     @Tag("long")
     @Test
-    void aDeletionIsCompletedAfterAllNodesWereKilled(TestRun run) throws Exception {
-        TestCluster cluster = filled(run);
+    void deletionCompletesAfterAllNodesAreKilled(TestRun run) throws Exception {
+        TestCluster cluster = startPopulatedCluster(run);
         ClusterNode leader = cluster.leader();
 
         CompletableFuture<Response> deletion = ManyGroups.delete(leader.gateway(), "ci");
         awaitPartlyDeleted(leader);
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             node.kill();
         }
-        Waiting.until("the client has lost its connection", deletion::isCompletedExceptionally);
+        Await.until("the client has lost its connection", deletion::isCompletedExceptionally);
         cluster.startAll();
         cluster.awaitAllReady();
 
-        Waiting.until("all groups are gone", () -> groupsOf(leader) == 0);
+        Await.until("all groups are gone", () -> groupCount(leader) == 0);
         cluster.awaitEqualStates();
     }
 
     @Tag("long")
     @Test
-    void manyRulesAndAnExpiryOfAllGroupsTakeEffect(TestRun run) throws Exception {
-        TestCluster cluster = filled(run);
+    void appliesManyRulesAndExpiresAllGroups(TestRun run) throws Exception {
+        TestCluster cluster = startPopulatedCluster(run);
         Cli cli = cluster.cli();
         ClusterNode node = cluster.followers().get(0);
         String limits = IntStream.range(0, 100)
@@ -98,35 +98,35 @@ class LargeCommandsTest {
                 .isEqualTo(429);
         cli.applyRules(limits + "- {match: '{job=\"ci\"}', expire_after: 1s, keep_push_time: 0s}\n");
 
-        Waiting.until("all groups have expired", () -> groupsOf(node) == 0);
+        Await.until("all groups have expired", () -> groupCount(node) == 0);
         assertThat(node.gateway().push(ManyGroups.path("new", GROUPS), "").status())
                 .isEqualTo(200);
         cluster.awaitEqualStates();
-        double longest = metricOf(node, "quorumgate_raft_longest_apply_seconds");
+        double longest = readNodeMetric(node, "quorumgate_raft_longest_apply_seconds");
         assertThat(longest).isPositive();
-        run.note("the longest entry took %.3f s".formatted(longest));
+        run.logNote("the longest entry took %.3f s".formatted(longest));
     }
 
-    private static TestCluster filled(TestRun run) throws Exception {
+    private static TestCluster startPopulatedCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         ManyGroups.push(cluster.leader().gateway(), "ci", GROUPS);
         // A lagging follower would look as if the deletion had already started.
-        for (ClusterNode node : cluster.all()) {
-            Waiting.until("each node has all groups", () -> groupsOf(node) == GROUPS);
+        for (ClusterNode node : cluster.allNodes()) {
+            Await.until("each node has all groups", () -> groupCount(node) == GROUPS);
         }
         return cluster;
     }
 
     private static void awaitPartlyDeleted(ClusterNode node) throws Exception {
-        Waiting.until("the deletion has begun", () -> groupsOf(node) < GROUPS);
-        assertThat(groupsOf(node)).as("groups that are left").isPositive();
+        Await.until("the deletion has begun", () -> groupCount(node) < GROUPS);
+        assertThat(groupCount(node)).as("groups that are left").isPositive();
     }
 
-    private static double groupsOf(ClusterNode node) throws IOException, InterruptedException {
-        return metricOf(node, "quorumgate_store_groups");
+    private static double groupCount(ClusterNode node) throws IOException, InterruptedException {
+        return readNodeMetric(node, "quorumgate_store_groups");
     }
 
-    private static double metricOf(ClusterNode node, String name) throws IOException, InterruptedException {
+    private static double readNodeMetric(ClusterNode node, String name) throws IOException, InterruptedException {
         return node.gateway().nodeMetrics().value(name + "{instance=\"" + node.name() + "\"}");
     }
 }

@@ -31,27 +31,27 @@ class LargeWorkerTest {
     private static final int ROUNDS = 9;
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    private volatile boolean isEnding;
+    private volatile boolean isStopping;
 
     @Test
-    void threeNodesTakeALargeWorkerBesideSmallPushes(TestRun run) throws Exception {
+    void accepts32MibPushesConcurrentlyWithSmallPushes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .program(Program.withHeap("512m"))
-                .flagsOfTheProduct()
+                .useProductionDefaults()
                 .start();
-        List<ClusterNode> nodes = cluster.all();
+        List<ClusterNode> nodes = cluster.allNodes();
         String leader = cluster.leader().name();
-        run.atEnd(() -> isEnding = true);
-        FutureTask<List<Long>> small = new FutureTask<>(() -> pushSmall(nodes));
-        new Thread(small, "small pushes").start();
+        run.addCleanup(() -> isStopping = true);
+        FutureTask<List<Long>> smallPushes = new FutureTask<>(() -> sendSmallPushes(nodes));
+        new Thread(smallPushes, "small pushes").start();
 
-        List<Long> large = new ArrayList<>();
+        List<Long> largeLatencies = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
-            String body = body(round);
-            long begun = System.nanoTime();
+            String body = buildFlinkBody(round);
+            long startNanos = System.nanoTime();
             Response response =
                     nodes.get(round % 3).gateway().push("/job/flink-a30fb05a9ac18e05110b6380aabfea80", body);
-            large.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
+            largeLatencies.add(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
             assertThat(response.status()).as(response.text()).isEqualTo(200);
             assertThat(nodes.get((round + 1) % 3)
                             .gateway()
@@ -61,34 +61,34 @@ class LargeWorkerTest {
                             .filter(line -> line.startsWith("flink_")))
                     .hasSize((int)
                             body.lines().filter(line -> !line.startsWith("#")).count())
-                    .allMatch(line -> line.endsWith("} " + (large.size() - 1)));
+                    .allMatch(line -> line.endsWith("} " + (largeLatencies.size() - 1)));
             Awaitility.await("the next report is due")
                     .atMost(INTERVAL.multipliedBy(2))
-                    .until(() -> System.nanoTime() - begun > INTERVAL.toNanos());
+                    .until(() -> System.nanoTime() - startNanos > INTERVAL.toNanos());
         }
-        isEnding = true;
+        isStopping = true;
 
-        List<Long> times = small.get().stream().sorted().toList();
-        run.note("large pushes in ms: " + large + "; " + times.size() + " small ones, median "
-                + times.get(times.size() / 2) + " ms, slowest " + times.get(times.size() - 1) + " ms");
+        List<Long> latencies = smallPushes.get().stream().sorted().toList();
+        run.logNote("large pushes in ms: " + largeLatencies + "; " + latencies.size() + " small ones, median "
+                + latencies.get(latencies.size() / 2) + " ms, slowest " + latencies.get(latencies.size() - 1) + " ms");
         assertThat(cluster.leader().name()).isEqualTo(leader);
         ClusterNode killed = nodes.get(0);
         killed.kill();
         killed.start();
         cluster.awaitAllReady();
-        cluster.cli().require("verify");
+        cluster.cli().runChecked("verify");
     }
 
     @Test
-    void aMemberWithLittleMemoryGetsNoEntryThatItCannotHold(TestRun run) throws Exception {
+    void rejectsPushTooLargeForMemberWithSmallestHeap(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().program(Program.withHeap("512m")).start();
         ClusterNode old = cluster.node("n3");
         assertThat(old.process().stop()).isZero();
-        cluster.withProgram(old, Program.withHeap("51m")).start();
+        cluster.replaceProgram(old, Program.withHeap("51m")).start();
         cluster.awaitAllReady();
-        cluster.cli().require("leader", "transfer", "n3");
+        cluster.cli().runChecked("leader", "transfer", "n3");
 
-        Response response = cluster.node("n1").gateway().push("/job/flink", body(1));
+        Response response = cluster.node("n1").gateway().push("/job/flink", buildFlinkBody(1));
 
         assertThat(response.status()).isEqualTo(503);
         assertThat(response.text()).contains("the member with the least memory");
@@ -97,24 +97,24 @@ class LargeWorkerTest {
     }
 
     /** Sends small pushes until stopped, and returns their latencies in milliseconds. */
-    private List<Long> pushSmall(List<ClusterNode> nodes) {
-        List<Long> times = new ArrayList<>();
+    private List<Long> sendSmallPushes(List<ClusterNode> nodes) {
+        List<Long> latencies = new ArrayList<>();
         Awaitility.await("the large pushes have ended")
                 .atMost(Duration.ofMinutes(10))
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
-                    long begun = System.nanoTime();
+                    long startNanos = System.nanoTime();
                     Response response =
-                            nodes.get(times.size() % 3).gateway().push("/job/small", "m " + times.size() + "\n");
+                            nodes.get(latencies.size() % 3).gateway().push("/job/small", "m " + latencies.size() + "\n");
                     assertThat(response.status()).as(response.text()).isEqualTo(200);
-                    times.add(Duration.ofNanos(System.nanoTime() - begun).toMillis());
-                    return isEnding;
+                    latencies.add(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+                    return isStopping;
                 });
-        return times;
+        return latencies;
     }
 
-    private static String body(int value) {
+    private static String buildFlinkBody(int value) {
         StringBuilder body = new StringBuilder(BODY_BYTES + (1 << 20));
         for (int metric = 0; metric < METRICS; metric++) {
             String name = "flink_taskmanager_job_task_operator_metric" + metric;

@@ -22,7 +22,7 @@ public final class ManyGroups {
             String request = IntStream.range(first, Math.min(groups, first + GROUPS_PER_REQUEST))
                     .mapToObj(
                             i -> "{\"labels\":{\"job\":\"%s\",\"instance\":\"%s\"},\"method\":\"PUT\",\"body\":\"%s\"}"
-                                    .formatted(job, instance(i), BODY))
+                                    .formatted(job, instanceName(i), BODY))
                     .collect(Collectors.joining(",", "{\"pushes\":[", "]}"));
             Response response = gateway.post("/api/v2/push", "application/json", request);
             assertThat(response.status()).as("%s", response).isEqualTo(200);
@@ -31,23 +31,23 @@ public final class ManyGroups {
 
     /** Returns the push path of the group with the given number. The groups sort in numeric order. */
     public static String path(String job, int number) {
-        return "/job/" + job + "/instance/" + instance(number);
+        return "/job/" + job + "/instance/" + instanceName(number);
     }
 
     public static CompletableFuture<Response> delete(Gateway gateway, String job) {
-        return gateway.sendAsync("DELETE", selecting(job));
+        return gateway.sendAsync("DELETE", groupsQueryPath(job));
     }
 
-    public static boolean exist(Gateway gateway, String job) throws IOException, InterruptedException {
-        Response response = gateway.get(selecting(job) + "&limit=1");
+    public static boolean mayHaveGroups(Gateway gateway, String job) throws IOException, InterruptedException {
+        Response response = gateway.get(groupsQueryPath(job) + "&limit=1");
         return response.status() != 200 || response.text().contains("\"job\":\"" + job + "\"");
     }
 
-    private static String selecting(String job) {
+    private static String groupsQueryPath(String job) {
         return "/api/v2/groups?match=job%3D%22" + job + "%22";
     }
 
-    private static String instance(int number) {
+    private static String instanceName(int number) {
         return "i%07d".formatted(number);
     }
 }

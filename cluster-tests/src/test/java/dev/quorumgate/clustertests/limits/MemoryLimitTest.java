@@ -41,19 +41,19 @@ class MemoryLimitTest {
     private int rounds;
 
     @Test
-    void threeMembersLiveIn256MibEach(TestRun run) throws Exception {
-        Shell.require(List.of(LAUNCHER, "--version"));
-        TestCluster.Builder plan = run.cluster()
+    void threeMembersStayWithin256MibEach(TestRun run) throws Exception {
+        Shell.runChecked(List.of(LAUNCHER, "--version"));
+        TestCluster.Builder builder = run.cluster()
                 .nodes(3)
                 .program(temporary -> List.of(LAUNCHER, "serve"))
-                .flagsOfTheProduct()
+                .useProductionDefaults()
                 .flags("--raft.snapshot-entries=1000");
         for (String name : List.of("n1", "n2", "n3")) {
             MemoryLimit limit = MemoryLimit.of(run, name, LIMIT_MIB);
             limits.put(name, limit);
-            plan.prefixOf(name, limit.prefix());
+            builder.commandPrefix(name, limit.commandPrefix());
         }
-        TestCluster cluster = plan.start();
+        TestCluster cluster = builder.start();
         pushAndRead(cluster, 20);
 
         ClusterNode killed = cluster.leader();
@@ -63,16 +63,16 @@ class MemoryLimitTest {
         cluster.awaitAllReady();
         pushAndRead(cluster, 10);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             String backup = Files.createDirectories(run.directory("backups"))
                     .resolve(node.name() + ".qgb")
                     .toString();
-            beside(node, "backup", "save", backup);
-            beside(node, "backup", "verify", backup);
-            run.note(node + " has " + limitOf(node).anonymousMib() + " MiB apart from files");
+            runCliInNodeCgroup(node, "backup", "save", backup);
+            runCliInNodeCgroup(node, "backup", "verify", backup);
+            run.logNote(node + " has " + memoryLimitOf(node).anonymousMib() + " MiB apart from files");
         }
-        for (ClusterNode node : cluster.all()) {
-            beside(node, "drain", node.name(), "--wait", "60s");
+        for (ClusterNode node : cluster.allNodes()) {
+            runCliInNodeCgroup(node, "drain", node.name(), "--wait", "60s");
             assertThat(node.process().stop()).isZero();
             node.start();
             cluster.awaitAllReady();
@@ -83,7 +83,7 @@ class MemoryLimitTest {
                 .hasSize(GROUPS)
                 .allMatch(line -> line.endsWith(" " + rounds));
         for (MemoryLimit limit : limits.values()) {
-            assertThat(limit.kills()).isZero();
+            assertThat(limit.oomKillCount()).isZero();
         }
     }
 
@@ -91,7 +91,7 @@ class MemoryLimitTest {
      * Replaces all groups the given number of times. After each round, scrapes a node and loads its web UI home page.
      */
     private void pushAndRead(TestCluster cluster, int times) throws Exception {
-        List<ClusterNode> nodes = cluster.running();
+        List<ClusterNode> nodes = cluster.runningNodes();
         for (int time = 0; time < times; time++) {
             rounds++;
             String body = IntStream.range(0, 10)
@@ -114,14 +114,14 @@ class MemoryLimitTest {
         }
     }
 
-    private MemoryLimit limitOf(ClusterNode node) {
+    private MemoryLimit memoryLimitOf(ClusterNode node) {
         return Objects.requireNonNull(limits.get(node.name()));
     }
 
-    private void beside(ClusterNode node, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(limitOf(node).prefix());
+    private void runCliInNodeCgroup(ClusterNode node, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(memoryLimitOf(node).commandPrefix());
         command.addAll(List.of("env", "QUORUMGATE_ENDPOINTS=" + node.address().admin(), LAUNCHER));
         command.addAll(List.of(arguments));
-        Shell.require(command);
+        Shell.runChecked(command);
     }
 }

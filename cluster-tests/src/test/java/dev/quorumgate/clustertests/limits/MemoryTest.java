@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +34,9 @@ class MemoryTest {
     /** Without the memory alarm, the node would crash after about a hundred pushes. */
     @Tag("long")
     @Test
-    void pushesAreRefusedBeforeTheMemoryIsFull(TestRun run) throws Exception {
+    void rejectsPushesBeforeHeapIsFull(TestRun run) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
-        String body = series(SERIES);
+        String body = bodyWithSeries(SERIES);
 
         Response response = node.gateway().push("/job/big0", body);
         int groups = 1;
@@ -45,27 +45,27 @@ class MemoryTest {
             groups++;
         }
 
-        run.note(groups + " pushes of " + SERIES + " series");
+        run.logNote(groups + " pushes of " + SERIES + " series");
         assertThat(response.status()).as(response.text()).isEqualTo(507);
         assertThat(response.text()).contains("the memory of n1 is nearly full; delete groups");
         assertThat(node.gateway().get("/metrics?collect%5B%5D=node").status()).isEqualTo(200);
         for (int i = 0; i < groups / 2; i++) {
             assertThat(node.gateway().delete("/job/big" + i).status()).isEqualTo(202);
         }
-        Waiting.until(
+        Await.until(
                 "pushes are taken again",
                 () -> node.gateway().push("/job/small", "m 1\n").status() == 200);
     }
 
     @Tag("long")
     @Test
-    void aRollingRestartWithALargerHeapClearsTheAlarm(TestRun run) throws Exception {
+    void rollingRestartWithLargerHeapClearsAlarm(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .program(Program.withHeap("64m"))
-                .flags(TestCluster.NO_ELECTION)
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT)
                 .start();
         Gateway gateway = cluster.leader().gateway();
-        String body = series(2_000).replace("/p/", "/p".repeat(50));
+        String body = bodyWithSeries(2_000).replace("/p/", "/p".repeat(50));
         int stored = 0;
         Response response = gateway.push("/job/big0", body);
         while (response.status() == 200 && ++stored < GROUPS_MAX) {
@@ -73,16 +73,16 @@ class MemoryTest {
         }
         assertThat(response.status()).as(response.text()).isEqualTo(507);
 
-        for (ClusterNode node : cluster.all()) {
-            cluster.cli().require("drain", node.name(), "--wait", "60s");
+        for (ClusterNode node : cluster.allNodes()) {
+            cluster.cli().runChecked("drain", node.name(), "--wait", "60s");
             node.process().stop();
-            ClusterNode larger = cluster.withProgram(node, Program.QUORUMGATE);
+            ClusterNode larger = cluster.replaceProgram(node, Program.QUORUMGATE);
             larger.start();
             TestCluster.awaitReady(larger);
         }
 
-        cluster.cli().require("health", "--wait", "60s");
-        Waiting.until(
+        cluster.cli().runChecked("health", "--wait", "60s");
+        Await.until(
                 "pushes are accepted again",
                 () -> gateway.push("/job/more", body).status() == 200);
         assertThat(gateway.scrapePushed().text().lines().filter(line -> line.startsWith("push_time_seconds")))
@@ -92,15 +92,15 @@ class MemoryTest {
     /** Some large pushes need more memory than is available, and are rejected after their bodies have been read. */
     @Tag("long")
     @Test
-    void largePushesLeaveMemoryForSmallOnes(TestRun run) throws Exception {
+    void largePushesLeaveMemoryForSmallPushes(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().node("n1").gateway();
         String large = "# HELP m " + "x".repeat(7 << 20) + "\nm 1\n";
-        AtomicBoolean isOver = new AtomicBoolean();
+        AtomicBoolean isStopping = new AtomicBoolean();
         List<Thread> senders = new ArrayList<>();
         for (int i = 0; i < SENDERS; i++) {
             String group = "/job/large" + i;
             Thread sender = new Thread(() -> {
-                while (!isOver.get()) {
+                while (!isStopping.get()) {
                     gateway.pushAsync(group, large)
                             .exceptionally(failure -> null)
                             .join();
@@ -114,7 +114,7 @@ class MemoryTest {
         for (int i = 0; i < SMALL_PUSHES; i++) {
             responses.add(gateway.push("/job/small", "m " + i + "\n"));
         }
-        isOver.set(true);
+        isStopping.set(true);
         for (Thread sender : senders) {
             sender.join();
         }
@@ -124,30 +124,30 @@ class MemoryTest {
 
     @Tag("long")
     @Test
-    void aNodeWithManySeriesRendersItsFirstScrapeUnasked(TestRun run) throws Exception {
+    void warmsScrapeCacheAtStartupWithManySeries(TestRun run) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
         ManyGroups.push(node.gateway(), "many", 10_000);
-        assertThat(node.log().says("rendered the first scrape")).isFalse();
+        assertThat(node.log().contains("rendered the first scrape")).isFalse();
 
         node.kill();
         node.start();
 
-        node.log().awaitSaying("rendered the first scrape");
+        node.log().awaitMessage("rendered the first scrape");
     }
 
     /** By default, G1 does not collect in an idle process, so the heap would stay at its peak size. */
     @Tag("long")
     @Test
-    void theHeapShrinksAfterABurst(TestRun run) throws Exception {
+    void heapShrinksAfterBurst(TestRun run) throws Exception {
         Gateway gateway = run.cluster()
                 .nodes(1)
-                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-Xms24m -XX:-UseSerialGC -XX:+UseG1GC"))
+                .commandPrefix("n1", List.of("env", "_JAVA_OPTIONS=-Xms24m -XX:-UseSerialGC -XX:+UseG1GC"))
                 .start()
                 .node("n1")
                 .gateway();
-        String body = series(SERIES);
+        String body = bodyWithSeries(SERIES);
 
-        Waiting.until("the heap has grown", () -> {
+        Await.until("the heap has grown", () -> {
             assertThat(gateway.push("/job/big", body).status()).isEqualTo(200);
             return heapMebibytes(gateway) > 100;
         });
@@ -162,7 +162,7 @@ class MemoryTest {
         return gateway.nodeMetrics().value("jvm_memory_committed_bytes{area=\"heap\",instance=\"n1\"}") / (1 << 20);
     }
 
-    private static String series(int count) {
+    private static String bodyWithSeries(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "requests_total{path=\"/p/" + i + "\",code=\"200\"} " + i + "\n")
                 .collect(Collectors.joining());

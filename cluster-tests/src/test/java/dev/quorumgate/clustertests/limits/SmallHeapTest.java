@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Burst;
+import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -37,50 +37,50 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class SmallHeapTest {
     private static final String RULES = "rules: [{match: '{job=\"sums\"}', aggregate: true}]\n";
-    private static final String OF_450_KB = IntStream.range(0, 4500)
+    private static final String BODY_450_KB = IntStream.range(0, 4500)
             .mapToObj(i -> "file_bytes{path=\"/" + "x".repeat(72) + i + "\"} 1\n")
             .collect(Collectors.joining());
-    private static final String OF_7_MB = OF_450_KB.repeat(16);
+    private static final String BODY_7_MB = BODY_450_KB.repeat(16);
 
-    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final AtomicBoolean isStopping = new AtomicBoolean();
 
     @Test
-    void noNodeDiesAndEverySmallPushGets200(TestRun run) throws Exception {
-        TestCluster cluster = Midnight.launchedIn256Mib(run, 3).start();
+    void nodesSurviveCombinedLoadAndAcceptAllSmallPushes(TestRun run) throws Exception {
+        TestCluster cluster = BurstFixtures.clusterBuilderWith256Mib(run, 3).start();
         cluster.cli().applyRules(RULES);
-        fillTables(run, cluster);
-        ClusterNode late = cluster.followers().get(0);
-        List<ClusterNode> others = cluster.except(late);
-        assertThat(late.process().stop()).isZero();
+        fillHeapBudgets(run, cluster);
+        ClusterNode laggingNode = cluster.followers().get(0);
+        List<ClusterNode> others = cluster.nodesExcept(laggingNode);
+        assertThat(laggingNode.process().stop()).isZero();
         for (int i = 0; i < 100; i++) {
-            Response response = others.get(i % 2).gateway().push("/job/large", OF_450_KB);
+            Response response = others.get(i % 2).gateway().push("/job/large", BODY_450_KB);
             assertThat(response.status()).as(response.text()).isEqualTo(200);
         }
-        List<Socket> kept = keepConnections(run, Midnight.addresses(others), 2000);
+        List<Socket> connections = openKeepAliveConnections(run, BurstFixtures.addresses(others), 2000);
         ExecutorService threads = Executors.newCachedThreadPool();
-        run.atEnd(threads::shutdownNow);
+        run.addCleanup(threads::shutdownNow);
         List<Future<Integer>> loads = new ArrayList<>();
         for (ClusterNode node : others) {
-            loads.add(threads.submit(() -> scrapeUntilOver(node)));
-            loads.add(threads.submit(() -> sendLargeBodiesUntilOver(node)));
+            loads.add(threads.submit(() -> scrapeUntilStopped(node)));
+            loads.add(threads.submit(() -> sendLargeBodiesUntilStopped(node)));
         }
 
-        late.start();
-        Midnight.assertAllGet200(run, Midnight.addresses(others), 3000, Midnight::anyKind);
-        TestCluster.awaitReady(late);
-        Midnight.assertAllGet200(run, Midnight.addresses(cluster.all()), 3000, Midnight::anyKind);
-        isOver.set(true);
+        laggingNode.start();
+        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(others), 3000, BurstFixtures::pushPingOrExportRequest);
+        TestCluster.awaitReady(laggingNode);
+        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(cluster.allNodes()), 3000, BurstFixtures::pushPingOrExportRequest);
+        isStopping.set(true);
 
         for (Future<Integer> load : loads) {
             assertThat(load.get()).isPositive();
         }
-        for (Socket socket : kept) {
-            assertThat(exchange(socket)).startsWith("HTTP/1.1 200");
+        for (Socket socket : connections) {
+            assertThat(pushOverSocket(socket)).startsWith("HTTP/1.1 200");
         }
         cluster.awaitEqualStates();
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.isRunning()).isTrue();
-            assertThat(node.log().says("NOMEMORY")).isFalse();
+            assertThat(node.log().contains("NOMEMORY")).isFalse();
         }
         assertThat(cluster.cli().run("doctor", "--all").out()).contains("estimated usage: ", "OTLP senders");
     }
@@ -90,65 +90,65 @@ class SmallHeapTest {
      * tables.
      */
     @Test
-    void tablesFitTheSmallestMemberAndGiveWayBeforePushesAreRefused(TestRun run) throws Exception {
+    void evictsSendersBeforeRejectingPushesWhenSmallestHeapFills(TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
-                .flags(TestCluster.NO_ELECTION)
-                .flagsOf("n3", "--otlp.sender-memory=16MiB")
-                .prefixOf("n3", Midnight.SMALL_HEAP)
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT)
+                .nodeFlags("n3", "--otlp.sender-memory=16MiB")
+                .commandPrefix("n3", BurstFixtures.SMALL_HEAP)
                 .start();
         ClusterNode small = cluster.node("n3");
         if (cluster.leader().equals(small)) {
-            cluster.cli().require("leader", "transfer", "n1");
+            cluster.cli().runChecked("leader", "transfer", "n1");
         }
-        assertThat(small.log().says("--otlp.sender-memory does not fit")).isTrue();
+        assertThat(small.log().contains("--otlp.sender-memory does not fit")).isTrue();
         cluster.cli().applyRules(RULES);
-        fillTables(run, cluster);
-        double full = used(small, "senders");
+        fillHeapBudgets(run, cluster);
+        double peakSenderBytes = usedHeapBytes(small, "senders");
 
         String body = "big{v=\"" + "x".repeat(20_000) + "\"} 1\n";
         Response response;
         int group = 0;
         do {
             response = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
-        } while (response.status() == 200 && used(small, "senders") > full / 2);
+        } while (response.status() == 200 && usedHeapBytes(small, "senders") > peakSenderBytes / 2);
 
         assertThat(response.status()).as(response.text()).isEqualTo(200);
         while (response.status() == 200) {
             response = cluster.node("n1").gateway().push("/job/fill/group/" + group++, body);
         }
         assertThat(response.status()).as(response.text()).isEqualTo(507);
-        small.log().awaitSaying("estimated usage");
+        small.log().awaitMessage("estimated usage");
         assertThat(small.log().lines())
                 .anyMatch(line -> line.matches(".*estimated usage: .*groups [0-9.]+ MiB.*delete groups.*"));
     }
 
     @Test
-    void aSmallNewMemberCausesAWarningAndLowersTheShare(TestRun run) throws Exception {
+    void addingSmallHeapMemberWarnsAndLowersTrashBudget(TestRun run) throws Exception {
         TestCluster cluster =
-                run.cluster().nodes(1).prefixOf("n2", Midnight.SMALL_HEAP).start();
+                run.cluster().nodes(1).commandPrefix("n2", BurstFixtures.SMALL_HEAP).start();
         Cli cli = cluster.cli();
         ClusterNode large = cluster.node("n1");
-        double before = trashShare(large);
-        ClusterNode small = cluster.join("n2");
-        String member = small.address().member("n2");
+        double before = trashBudgetBytes(large);
+        ClusterNode small = cluster.addJoiningNode("n2");
+        String member = small.address().toMemberSpec("n2");
         String warning = "warning: n2 has a heap of only";
         small.start();
 
-        Waiting.until(
+        Await.until(
                 "a dry run warns",
-                () -> cli.require("member", "replace", "n1", member, "--dry-run")
+                () -> cli.runChecked("member", "replace", "n1", member, "--dry-run")
                         .err()
                         .contains(warning));
-        assertThat(cli.require("member", "add", member).err()).containsOnlyOnce(warning);
+        assertThat(cli.runChecked("member", "add", member).err()).containsOnlyOnce(warning);
 
         TestCluster.awaitReady(small);
-        Waiting.untilAsserted("both show the smaller share", () -> {
+        Await.untilAsserted("both show the smaller share", () -> {
             large.gateway().push("/job/any", "m 1\n");
-            assertThat(trashShare(large)).isLessThan(before).isEqualTo(trashShare(small));
+            assertThat(trashBudgetBytes(large)).isLessThan(before).isEqualTo(trashBudgetBytes(small));
         });
     }
 
-    private static double trashShare(ClusterNode node) throws Exception {
+    private static double trashBudgetBytes(ClusterNode node) throws Exception {
         return node.gateway()
                 .nodeMetrics()
                 .value("quorumgate_heap_share_bytes{instance=\"" + node.name() + "\",part=\"trash\"}");
@@ -158,81 +158,81 @@ class SmallHeapTest {
      * Sends more idempotency keys, OTLP senders and deleted groups than fit into the heap budgets of n3, the smallest
      * node.
      */
-    private static void fillTables(TestRun run, TestCluster cluster) throws Exception {
-        List<InetSocketAddress> nodes = Midnight.addresses(cluster.all());
+    private static void fillHeapBudgets(TestRun run, TestCluster cluster) throws Exception {
+        List<InetSocketAddress> nodes = BurstFixtures.addresses(cluster.allNodes());
         for (int round = 1; round <= 4; round++) {
             int first = 4000 * round;
-            Midnight.assertAllGet200(run, nodes, 600, client -> Midnight.export(first + client, 50));
-            Midnight.assertAllGet200(
+            BurstFixtures.assertAllGet200(run, nodes, 600, client -> BurstFixtures.exportRequest(first + client, 50));
+            BurstFixtures.assertAllGet200(
                     run,
                     nodes,
                     3500,
-                    client -> Burst.request(
+                    client -> RequestBurst.buildRequest(
                             "POST", "/metrics/job/sums", "runs_total 1\n", "Idempotency-Key: " + (first + client)));
         }
         for (int i = 0; i < 10; i++) {
-            cluster.node("n1").gateway().push("/job/gone" + i, OF_450_KB);
+            cluster.node("n1").gateway().push("/job/gone" + i, BODY_450_KB);
             cluster.node("n1").gateway().delete("/job/gone" + i);
         }
         ClusterNode small = cluster.node("n3");
-        Waiting.until("the last node has applied all", () -> used(small, "trash") > 0);
+        Await.until("the last node has applied all", () -> usedHeapBytes(small, "trash") > 0);
         Exposition metrics = small.gateway().nodeMetrics();
-        for (String part : List.of("keys", "senders", "trash")) {
-            double share = metrics.value("quorumgate_heap_share_bytes{instance=\"n3\",part=\"" + part + "\"}");
-            assertThat(used(small, part)).as(part).isBetween(share / 2, share);
+        for (String component : List.of("keys", "senders", "trash")) {
+            double budget = metrics.value("quorumgate_heap_share_bytes{instance=\"n3\",part=\"" + component + "\"}");
+            assertThat(usedHeapBytes(small, component)).as(component).isBetween(budget / 2, budget);
         }
     }
 
-    private static double used(ClusterNode node, String part) throws Exception {
+    private static double usedHeapBytes(ClusterNode node, String component) throws Exception {
         return node.gateway()
                 .nodeMetrics()
-                .value("quorumgate_heap_used_bytes{instance=\"" + node.name() + "\",part=\"" + part + "\"}");
+                .value("quorumgate_heap_used_bytes{instance=\"" + node.name() + "\",part=\"" + component + "\"}");
     }
 
     /**
      * Opens keep-alive connections, and sends two requests on each, because Jetty would allocate a header cache on the
      * second request.
      */
-    private static List<Socket> keepConnections(TestRun run, List<InetSocketAddress> nodes, int count)
+    private static List<Socket> openKeepAliveConnections(TestRun run, List<InetSocketAddress> nodes, int count)
             throws IOException {
-        List<Socket> kept = new ArrayList<>();
+        List<Socket> connections = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Socket socket = new Socket();
-            run.atEnd(socket::close);
+            run.addCleanup(socket::close);
             socket.connect(nodes.get(i % nodes.size()));
             socket.setSoTimeout(60_000);
-            assertThat(exchange(socket) + exchange(socket))
+            assertThat(pushOverSocket(socket) + pushOverSocket(socket))
                     .startsWith("HTTP/1.1 200")
                     .doesNotContain("close");
-            kept.add(socket);
+            connections.add(socket);
         }
-        return kept;
+        return connections;
     }
 
-    private static String exchange(Socket socket) throws IOException {
-        socket.getOutputStream().write(Burst.push(0, "User-Agent: a client library", "Accept: text/plain"));
+    private static String pushOverSocket(Socket socket) throws IOException {
+        socket.getOutputStream().write(RequestBurst.buildPush(0, "User-Agent: a client library", "Accept: text/plain"));
         InputStream in = socket.getInputStream();
         byte[] response = new byte[1024];
         return new String(response, 0, Math.max(0, in.read(response)), StandardCharsets.ISO_8859_1);
     }
 
-    private int scrapeUntilOver(ClusterNode node) throws Exception {
+    private int scrapeUntilStopped(ClusterNode node) throws Exception {
         int scrapes = 0;
-        for (; !isOver.get(); scrapes++) {
+        for (; !isStopping.get(); scrapes++) {
             Response scrape = node.gateway().scrape();
             assertThat(scrape.status()).as("a scrape").isEqualTo(200);
         }
         return scrapes;
     }
 
-    private int sendLargeBodiesUntilOver(ClusterNode node) throws Exception {
+    private int sendLargeBodiesUntilStopped(ClusterNode node) throws Exception {
         int rounds = 0;
-        for (; !isOver.get(); rounds++) {
+        for (; !isStopping.get(); rounds++) {
             List<CompletableFuture<Response>> tooLarge = IntStream.range(0, 8)
-                    .mapToObj(i -> node.gateway().pushAsync("/job/huge", OF_7_MB))
+                    .mapToObj(i -> node.gateway().pushAsync("/job/huge", BODY_7_MB))
                     .toList();
-            assertThat(node.gateway().push("/job/large", OF_450_KB).status()).isEqualTo(200);
-            assertThat(node.gateway().send("POST", "/ping/job/huge", OF_7_MB).text())
+            assertThat(node.gateway().push("/job/large", BODY_450_KB).status()).isEqualTo(200);
+            assertThat(node.gateway().send("POST", "/ping/job/huge", BODY_7_MB).text())
                     .contains("the ping was stored without its output");
             assertThat(tooLarge.stream().map(CompletableFuture::join))
                     .allMatch(response ->

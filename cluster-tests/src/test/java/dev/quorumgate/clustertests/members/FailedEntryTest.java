@@ -14,7 +14,7 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,75 +49,75 @@ class FailedEntryTest {
             if (next.hasJob("bad") && !view.hasJob("bad")) {
                 try {
                     var at = next.position();
-                    var field = Groups.class.getDeclaredField("position");
+                    var field = StateView.class.getDeclaredField("position");
                     field.setAccessible(true);
-                    field.set(next, new Groups.Position(at.appliedIndex(), at.sequence(), at.timeNanos(), 1));
+                    field.set(next, new StateView.Position(at.appliedIndex(), at.sequence(), at.timeNanos(), 1));
                 } catch (ReflectiveOperationException e) {
-                    throw new LinkageError("Groups has changed", e);
+                    throw new LinkageError("StateView has changed", e);
                 }
             }
             """;
 
     @Tag("long")
     @Test
-    void skipsTheFailedPushOnlyWithConsent(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(run, THROWS);
+    void recoverySkipsFailedPushOnlyWithSkipFailedFlag(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(run, THROWS);
         TestCluster cluster = run.cluster().nodes(1).program(build).start();
         ClusterNode node = cluster.node("n1");
         String directory = node.storage().toString();
         push(node, "before");
         Instant sent = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        stopWithAPush(node, "bad");
+        crashNodeWithPush(node, "bad");
         assertThat(node.log().lines()).last().asString().contains("a bug", "quorumgate recover plan " + directory);
 
         Cli.Result refused = build.run("recover", "apply", directory, "--yes");
         assertThat(refused.exitCode()).as("%s", refused).isEqualTo(REFUSED);
         assertThat(refused.out()).containsPattern("push +\\{job=\"bad\"} +127.0.0.1:.*a bug");
         assertThat(refused.err()).contains("nothing was changed", "--skip-failed");
-        JsonObject skipped = onlySkipped(recover(build, node));
+        JsonObject skipped = singleSkippedCommand(recover(build, node));
 
-        assertThat(node.log().says("cannot apply log entry " + skipped.get("index") + ":"))
+        assertThat(node.log().contains("cannot apply log entry " + skipped.get("index") + ":"))
                 .isTrue();
         assertThat(Instant.parse(skipped.get("time").getAsString())).isBetween(sent, Instant.now());
         assertThat(skipped.get("kind").getAsString()).isEqualTo("push");
         assertThat(skipped.get("groups").getAsString()).isEqualTo("{job=\"bad\"}");
         assertThat(skipped.get("error").getAsString()).isEqualTo("java.lang.IllegalStateException: a bug");
-        assertServes(cluster, "before");
+        startAndAssertServesJobs(cluster, "before");
     }
 
     @Tag("long")
     @Test
-    void recoversThreeMembersAgainAfterTheClientRepeatsItsPush(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(run, THROWS);
+    void recoversClusterAgainAfterClientRetriesFailingPush(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(run, THROWS);
         TestCluster cluster = run.cluster().program(build).start();
         for (String job : List.of("first", "second")) {
             ClusterNode leader = cluster.leader();
             push(leader, job);
-            stopWithAPush(leader, "bad");
-            for (ClusterNode node : cluster.all()) {
-                node.process().end();
+            crashNodeWithPush(leader, "bad");
+            for (ClusterNode node : cluster.allNodes()) {
+                node.process().killIfRunning();
             }
-            Cli.Result plan = runFromTheManual("recover plan", build, cluster, leader);
+            Cli.Result plan = runDocumentedCommand("recover plan", build, cluster, leader);
             assertThat(plan.err())
                     .contains("cannot be applied", "--skip-failed")
                     .doesNotContain("start these nodes again");
 
-            assertThat(runFromTheManual("recover apply", build, cluster, leader).out())
+            assertThat(runDocumentedCommand("recover apply", build, cluster, leader).out())
                     .contains("{job=\"bad\"}");
-            for (ClusterNode other : cluster.except(leader)) {
+            for (ClusterNode other : cluster.nodesExcept(leader)) {
                 Directories.delete(other.storage());
-                Files.copy(backupOf(leader), backupOf(other), StandardCopyOption.REPLACE_EXISTING);
-                runFromTheManual("backup restore", build, cluster, other);
+                Files.copy(recoveredBackupPath(leader), recoveredBackupPath(other), StandardCopyOption.REPLACE_EXISTING);
+                runDocumentedCommand("backup restore", build, cluster, other);
             }
 
-            assertServes(cluster, "first", job);
+            startAndAssertServesJobs(cluster, "first", job);
         }
     }
 
     @Tag("long")
     @Test
-    void skipsAPushWhoseStateCannotBeLoadedAndKeepsLaterOnes(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(run, WRONG_HASH);
+    void recoverySkipsPushThatCorruptsStateAndKeepsLaterPushes(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(run, WRONG_HASH);
         TestCluster cluster = run.cluster().nodes(1).program(build).start();
         ClusterNode node = cluster.node("n1");
         for (String job : List.of("before", "bad", "later")) {
@@ -126,36 +126,36 @@ class FailedEntryTest {
         assertThat(node.process().stop()).isZero();
         node.start();
         assertThat(node.process().awaitExit()).isEqualTo(1);
-        assertThat(node.log().says("quorumgate recover plan")).isTrue();
+        assertThat(node.log().contains("quorumgate recover plan")).isTrue();
         String clusterId = clusterId(build, node);
 
         assertThat(build.run("recover", "apply", node.storage().toString(), "--yes", "--force", clusterId)
                         .exitCode())
                 .isEqualTo(REFUSED);
-        JsonObject skipped = onlySkipped(recover(build, node, "--force", clusterId));
+        JsonObject skipped = singleSkippedCommand(recover(build, node, "--force", clusterId));
 
         assertThat(skipped.get("groups").getAsString()).isEqualTo("{job=\"bad\"}");
-        assertServes(cluster, "before", "later");
+        startAndAssertServesJobs(cluster, "before", "later");
     }
 
     @Tag("long")
     @Test
-    void theGroupsCanBeImportedIfEachEntryFails(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(run, AGING_FAILS);
+    void groupsCanBeImportedIntoNewClusterIfEveryEntryFails(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(run, AGING_FAILS);
         TestCluster cluster = run.cluster().nodes(1).program(build).start();
         ClusterNode node = cluster.node("n1");
         push(node, "old");
-        stopWithAPush(node, "innocent");
+        crashNodeWithPush(node, "innocent");
 
         Cli.Result refused = build.run("recover", "apply", node.storage().toString(), "--yes", "--skip-failed");
         assertThat(refused.exitCode()).isEqualTo(REFUSED);
         assertThat(refused.err()).contains("would stop again", "StackOverflowError");
-        JsonObject done = recover(build, node, "--force", clusterId(build, node));
+        JsonObject report = recover(build, node, "--force", clusterId(build, node));
 
-        assertThat(onlySkipped(done).get("kind").getAsString()).isEqualTo("entry_time");
-        assertServes(cluster, "old", "innocent");
+        assertThat(singleSkippedCommand(report).get("kind").getAsString()).isEqualTo("entry_time");
+        startAndAssertServesJobs(cluster, "old", "innocent");
         NodeAddress address = NodeAddress.onLoopback();
-        run.node(
+        run.newNode(
                         "empty",
                         List.of(
                                 "--web.listen-address=" + address.http(),
@@ -164,64 +164,64 @@ class FailedEntryTest {
                                 "--storage.path=" + run.directory("empty")))
                 .start();
         Gateway empty = new Gateway(address.httpUri());
-        Waiting.until("the new cluster is ready", empty::isReady);
-        Cli.of(run, List.of(address.admin())).require("import", node.gateway().url());
-        assertThat(empty.scrapePushed().text()).contains(series("old"), series("innocent"));
+        Await.until("the new cluster is ready", empty::isReady);
+        Cli.of(run, List.of(address.admin())).runChecked("import", node.gateway().url());
+        assertThat(empty.scrapePushed().text()).contains(sampleLine("old"), sampleLine("innocent"));
     }
 
     @Tag("long")
     @Test
-    void aLargerStackAppliesTheEntry(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(run, """
+    void restartWithLargerStackAppliesEntryThatOverflowed(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(run, """
     class Deep { int down(int n) { return n == 0 ? 0 : 1 + down(n - 1); } }
     if (next.hasJob("deep")) new Deep().down(100_000);
     """);
         ClusterNode node = run.cluster().nodes(1).program(build).start().node("n1");
-        stopWithAPush(node, "deep");
+        crashNodeWithPush(node, "deep");
 
         List<String> command = new ArrayList<>(node.process().command());
         command.add(command.indexOf("-cp"), "-Xss16m");
-        run.process("larger", command).start();
+        run.newProcess("larger", command).start();
 
-        Waiting.until("the node is ready", node.gateway()::isReady);
-        assertThat(node.gateway().scrapePushed().text()).contains(series("deep"));
+        Await.until("the node is ready", node.gateway()::isReady);
+        assertThat(node.gateway().scrapePushed().text()).contains(sampleLine("deep"));
     }
 
     @Tag("long")
     @Test
-    void aFailingExpiryIsRecoveredWithoutRules(TestRun run) throws Exception {
-        FaultyBuild build = FaultyBuild.with(
+    void recoversFromFailingExpiryByRestoringWithoutRules(TestRun run) throws Exception {
+        FaultyBuild build = FaultyBuild.compile(
                 run, "if (view.hasJob(\"old\") && !next.hasJob(\"old\")) throw new IllegalStateException();");
         TestCluster cluster = run.cluster().nodes(1).program(build).start();
         ClusterNode node = cluster.node("n1");
         cluster.cli().applyRules("rules: [{match: '{}', expire_after: 2s, keep_push_time: 0s}]");
         push(node, "old");
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
-        assertThat(onlySkipped(recover(build, node)).get("kind").getAsString()).isEqualTo("expire");
+        assertThat(singleSkippedCommand(recover(build, node)).get("kind").getAsString()).isEqualTo("expire");
 
         Directories.delete(node.storage());
         Cli.Result restored = build.run(
                 "backup",
                 "restore",
-                backupOf(node).toString(),
+                recoveredBackupPath(node).toString(),
                 "--storage.path=" + node.storage(),
                 "--node=n1",
-                "--members=" + cluster.members(),
+                "--members=" + cluster.memberSpecs(),
                 "--without-rules");
         assertThat(restored.exitCode()).as("%s", restored).isZero();
 
-        assertServes(cluster, "old");
+        startAndAssertServesJobs(cluster, "old");
         cluster.cli().applyRules("rules: [{match: '{job!=\"old\"}', expire_after: 2s, keep_push_time: 0s}]");
         push(node, "other");
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "only the other group expires",
                 () -> assertThat(node.gateway().scrapePushed().text())
-                        .contains(series("old"))
-                        .doesNotContain(series("other")));
+                        .contains(sampleLine("old"))
+                        .doesNotContain(sampleLine("other")));
     }
 
     /** Runs a command from the manual's recovery procedure, substituting the paths and addresses of the given node. */
-    private static Cli.Result runFromTheManual(String command, FaultyBuild build, TestCluster cluster, ClusterNode node)
+    private static Cli.Result runDocumentedCommand(String command, FaultyBuild build, TestCluster cluster, ClusterNode node)
             throws Exception {
         String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))
                 .split("## An entry cannot be applied", 2)[1];
@@ -231,18 +231,18 @@ class FailedEntryTest {
                 .filter(each -> each.startsWith("quorumgate " + command))
                 .findFirst()
                 .orElseThrow();
-        Map<String, String> here = Map.of(
+        Map<String, String> substitutions = Map.of(
                 "/var/lib/quorumgate",
                 node.storage().toString(),
                 "quorumgate.recovered.qgb",
-                backupOf(node).toString(),
+                recoveredBackupPath(node).toString(),
                 "host2",
                 node.name(),
                 "host1,host2,host3",
-                cluster.members());
+                cluster.memberSpecs());
         String[] arguments = Stream.of(line.split(" "))
                 .skip(1)
-                .map(word -> here.getOrDefault(word, word))
+                .map(word -> substitutions.getOrDefault(word, word))
                 .toArray(String[]::new);
         assertThat(arguments).noneMatch(word -> word.contains("host1"));
         Cli.Result result = build.run(arguments);
@@ -250,7 +250,7 @@ class FailedEntryTest {
         return result;
     }
 
-    private static Path backupOf(ClusterNode node) {
+    private static Path recoveredBackupPath(ClusterNode node) {
         return Path.of(node.storage() + ".recovered.qgb");
     }
 
@@ -258,7 +258,7 @@ class FailedEntryTest {
         assertThat(node.gateway().push("/job/" + job, "m 1\n").status()).isEqualTo(200);
     }
 
-    private static void stopWithAPush(ClusterNode node, String job) throws Exception {
+    private static void crashNodeWithPush(ClusterNode node, String job) throws Exception {
         CompletableFuture<Response> response = node.gateway().pushAsync("/job/" + job, "m 1\n");
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
         assertThat(response.thenApply(Response::status)
@@ -284,20 +284,20 @@ class FailedEntryTest {
         return result.json();
     }
 
-    private static JsonObject onlySkipped(JsonObject report) {
+    private static JsonObject singleSkippedCommand(JsonObject report) {
         assertThat(report.getAsJsonArray("skipped")).hasSize(1);
         return report.getAsJsonArray("skipped").get(0).getAsJsonObject();
     }
 
-    private static void assertServes(TestCluster cluster, String... jobs) throws IOException {
+    private static void startAndAssertServesJobs(TestCluster cluster, String... jobs) throws IOException {
         cluster.startAll();
         cluster.awaitAllReady();
         assertThat(cluster.awaitEqualStates().text())
-                .contains(Stream.of(jobs).map(FailedEntryTest::series).toList())
+                .contains(Stream.of(jobs).map(FailedEntryTest::sampleLine).toList())
                 .doesNotContain("job=\"bad\"");
     }
 
-    private static String series(String job) {
+    private static String sampleLine(String job) {
         return "m{instance=\"\",job=\"" + job + "\"} 1\n";
     }
 }

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.state.command.LogFormat;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class NewClusterTest {
     @Test
-    void hasAllFeaturesAfterTheLossOfItsLeader(TestRun run) throws Exception {
+    void hasAllFeaturesAfterLeaderLoss(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().build();
-        startUntilOneIsReady(cluster);
+        startAndAwaitAnyNodeReady(cluster);
 
         cluster.leader().kill();
 
@@ -34,12 +34,12 @@ class NewClusterTest {
 
     @Tag("long")
     @Test
-    void hasAllFeaturesAfterTheLossOfAFollowerAndARestart(TestRun run) throws Exception {
+    void hasAllFeaturesAfterFollowerLossAndRestart(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().build();
-        startUntilOneIsReady(cluster);
+        startAndAwaitAnyNodeReady(cluster);
 
         cluster.followers().get(0).kill();
-        for (ClusterNode node : cluster.running()) {
+        for (ClusterNode node : cluster.runningNodes()) {
             TestCluster.awaitReady(node);
             assertThat(node.process().stop()).isZero();
             node.start();
@@ -50,12 +50,12 @@ class NewClusterTest {
 
     @Tag("long")
     @Test
-    void hasAllFeaturesIfItIsRestoredFromAnOldBackup(TestRun run) throws Exception {
+    void hasAllFeaturesWhenRestoredFromOldBackup(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().build();
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             cluster.restore(node, Build.root().resolve("node/src/test/resources/formats/v0.1/backup.qgb"));
         }
-        startUntilOneIsReady(cluster);
+        startAndAwaitAnyNodeReady(cluster);
 
         cluster.leader().kill();
 
@@ -64,10 +64,10 @@ class NewClusterTest {
 
     @Tag("long")
     @Test
-    void aSingleNodeRecordsTheFormatOnceBeforeItIsReady(TestRun run) throws Exception {
+    void singleNodeRecordsLogFormatOnlyAtFirstStartup(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
-        node.log().awaitSaying("the cluster uses log format " + LogFormat.NEWEST);
+        node.log().awaitMessage("the cluster uses log format " + LogFormat.NEWEST);
         String hash = cluster.awaitEqualStates().header("Quorumgate-State-Hash");
 
         assertThat(node.process().stop()).isZero();
@@ -77,10 +77,10 @@ class NewClusterTest {
         assertThat(cluster.awaitEqualStates().header("Quorumgate-State-Hash")).isEqualTo(hash);
     }
 
-    private static void startUntilOneIsReady(TestCluster cluster) throws IOException {
+    private static void startAndAwaitAnyNodeReady(TestCluster cluster) throws IOException {
         cluster.startAll();
-        Waiting.until("a node is ready", () -> {
-            for (ClusterNode node : cluster.all()) {
+        Await.until("a node is ready", () -> {
+            for (ClusterNode node : cluster.allNodes()) {
                 if (node.gateway().isReady()) {
                     return true;
                 }
@@ -95,7 +95,7 @@ class NewClusterTest {
         assertThat(gateway.delete("/job/gone").status()).isEqualTo(202);
         Response ping = gateway.get("/ping/job/cron");
         assertThat(ping.status()).as("%s", ping).isEqualTo(200);
-        cluster.cli().require("group", "restore", "--match={job=\"gone\"}");
+        cluster.cli().runChecked("group", "restore", "--match={job=\"gone\"}");
         assertThat(cluster.awaitEqualStates().text()).contains("gone{instance=\"\",job=\"gone\"} 1\n");
     }
 }

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -34,31 +34,31 @@ import org.junit.jupiter.api.Test;
 class ReplaceMemberTest {
     private static final int REMOVED = 12;
     private static final int PUSHES_EACH_PHASE = 50;
-    private static final int TRIES = 10;
-    private static final String BEGINNING = "changing the members";
+    private static final int ATTEMPTS_MAX = 10;
+    private static final String CHANGE_STARTED = "changing the members";
 
     @Tag("long")
     @Test
-    void repeatingTheCommandFinishesTwoInterruptedChanges(TestRun run) throws Exception {
+    void rerunCompletesReplacementInterruptedTwice(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        ClusterNode old = cluster.followers().get(0);
-        ClusterNode coming = waiting(cluster, "n4");
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.recklessLoad(cluster.except(coming));
+        ClusterNode oldNode = cluster.followers().get(0);
+        ClusterNode newNode = startJoiningNode(cluster, "n4");
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startBestEffortLoad(cluster.nodesExcept(newNode));
 
         for (String step : List.of("adding n4", "promoting n4")) {
-            load.awaitMore(PUSHES_EACH_PHASE);
-            killLeaderAfter(step, cluster, old, coming);
+            load.awaitMorePushes(PUSHES_EACH_PHASE);
+            killLeaderAfterStep(step, cluster, oldNode, newNode);
         }
-        Cli.Result done = replacedAtLast(cluster, old, coming);
+        Cli.Result result = replaceWithRetries(cluster, oldNode, newNode);
 
-        assertThat(done.json().get("member").getAsString()).isEqualTo("n4");
-        assertThat(old.process().awaitExit()).isEqualTo(REMOVED);
+        assertThat(result.json().get("member").getAsString()).isEqualTo("n4");
+        assertThat(oldNode.process().awaitExit()).isEqualTo(REMOVED);
         assertThat(voters(cluster))
                 .containsExactlyInAnyOrderElementsOf(
-                        cluster.except(old).stream().map(ClusterNode::name).toList());
-        load.awaitMore(PUSHES_EACH_PHASE);
-        scenario.endAndCheck();
+                        cluster.nodesExcept(oldNode).stream().map(ClusterNode::name).toList());
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        scenario.stopAndVerify();
     }
 
     /**
@@ -67,86 +67,86 @@ class ReplaceMemberTest {
      */
     @Tag("long")
     @Test
-    void repeatingTheCommandFinishesAReplacementWithTheSameName(TestRun run) throws Exception {
+    void rerunCompletesInterruptedReplacementWithSameName(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        ClusterNode old = cluster.followers().get(0);
-        old.kill();
-        cluster.forget(old);
-        ClusterNode coming = cluster.joinAt(old.address(), run.directory("empty"), old.name());
-        coming.start();
-        coming.log().awaitSaying("quorumgate member replace " + old.name());
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.recklessLoad(cluster.except(coming));
-        load.awaitMore(PUSHES_EACH_PHASE);
+        ClusterNode oldNode = cluster.followers().get(0);
+        oldNode.kill();
+        cluster.unregister(oldNode);
+        ClusterNode newNode = cluster.addJoiningNodeAt(oldNode.address(), run.directory("empty"), oldNode.name());
+        newNode.start();
+        newNode.log().awaitMessage("quorumgate member replace " + oldNode.name());
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startBestEffortLoad(cluster.nodesExcept(newNode));
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
 
-        killLeaderAfter("removing the old member", cluster, old, coming);
-        replacedAtLast(cluster, old, coming);
+        killLeaderAfterStep("removing the old member", cluster, oldNode, newNode);
+        replaceWithRetries(cluster, oldNode, newNode);
 
         assertThat(voters(cluster)).containsExactlyInAnyOrder("n1", "n2", "n3");
-        load.awaitMore(PUSHES_EACH_PHASE);
-        scenario.endAndCheck();
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void aPartitionDuringAChangeHasAtMostOneMajority(TestRun run) throws Exception {
+    void partitionDuringReplacementLeavesAtMostOneLeader(TestRun run) throws Exception {
         NamespaceNetwork network = NamespaceNetwork.create(run);
         TestCluster cluster = run.cluster().network(network).start();
-        ClusterNode old = cluster.followers().get(0);
-        ClusterNode coming = waiting(cluster, "n4");
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.recklessLoad(cluster.except(coming));
+        ClusterNode oldNode = cluster.followers().get(0);
+        ClusterNode newNode = startJoiningNode(cluster, "n4");
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startBestEffortLoad(cluster.nodesExcept(newNode));
 
-        for (String step : List.of(BEGINNING, "adding n4", "promoting n4")) {
-            load.awaitMore(PUSHES_EACH_PHASE);
-            CompletableFuture<Cli.Result> replacing = replace(cluster, old, coming);
-            Optional<ClusterNode> found = whoSays(step, cluster, replacing);
+        for (String step : List.of(CHANGE_STARTED, "adding n4", "promoting n4")) {
+            load.awaitMorePushes(PUSHES_EACH_PHASE);
+            CompletableFuture<Cli.Result> replacing = replaceAsync(cluster, oldNode, newNode);
+            Optional<ClusterNode> found = awaitNodeLoggingStep(step, cluster, replacing);
             if (found.isEmpty()) {
                 break; // completed by the majority in an earlier partition
             }
             ClusterNode leader = found.get();
             List<ClusterNode> half = List.of(
-                    leader, leader.equals(coming) ? cluster.except(coming).get(0) : coming);
-            for (ClusterNode one : half) {
-                for (ClusterNode other : cluster.all()) {
+                    leader, leader.equals(newNode) ? cluster.nodesExcept(newNode).get(0) : newNode);
+            for (ClusterNode isolated : half) {
+                for (ClusterNode other : cluster.allNodes()) {
                     if (!half.contains(other)) {
-                        network.cutBetween(one, other);
+                        network.cutBetween(isolated, other);
                     }
                 }
             }
             replacing.join(); // times out, or succeeds on the majority side
             int leaders = 0;
-            for (ClusterNode node : cluster.running()) {
+            for (ClusterNode node : cluster.runningNodes()) {
                 leaders += node.gateway().isLeader() ? 1 : 0;
             }
             assertThat(leaders).as("leaders that a majority confirms").isLessThanOrEqualTo(1);
             network.heal();
         }
-        replacedAtLast(cluster, old, coming);
+        replaceWithRetries(cluster, oldNode, newNode);
 
-        load.awaitMore(PUSHES_EACH_PHASE);
-        scenario.endAndCheck();
+        load.awaitMorePushes(PUSHES_EACH_PHASE);
+        scenario.stopAndVerify();
     }
 
-    private static ClusterNode waiting(TestCluster cluster, String name) throws IOException, InterruptedException {
-        ClusterNode coming = cluster.join(name);
-        coming.start();
-        coming.log().awaitSaying("quorumgate member add " + name);
-        return coming;
+    private static ClusterNode startJoiningNode(TestCluster cluster, String name) throws IOException, InterruptedException {
+        ClusterNode newNode = cluster.addJoiningNode(name);
+        newNode.start();
+        newNode.log().awaitMessage("quorumgate member add " + name);
+        return newNode;
     }
 
     /**
      * Starts a replacement, and kills and restarts the leader once it logs the given step. Asserts that an interrupted
      * command advises a rerun.
      */
-    private static void killLeaderAfter(String step, TestCluster cluster, ClusterNode old, ClusterNode coming)
+    private static void killLeaderAfterStep(String step, TestCluster cluster, ClusterNode oldNode, ClusterNode newNode)
             throws Exception {
-        CompletableFuture<Cli.Result> replacing = replace(cluster, old, coming);
-        ClusterNode leader = whoSays(step, cluster, replacing).orElseThrow();
+        CompletableFuture<Cli.Result> replacing = replaceAsync(cluster, oldNode, newNode);
+        ClusterNode leader = awaitNodeLoggingStep(step, cluster, replacing).orElseThrow();
         leader.kill();
-        Cli.Result broken = replacing.join();
-        if (broken.exitCode() != 0) { // the last step may complete before the kill
-            assertThat(broken.err()).contains("run the same command again");
+        Cli.Result result = replacing.join();
+        if (result.exitCode() != 0) { // the last step may complete before the kill
+            assertThat(result.err()).contains("run the same command again");
         }
         leader.start();
         TestCluster.awaitReady(leader);
@@ -156,46 +156,46 @@ class ReplaceMemberTest {
      * Waits for a node to log the given replacement step, and returns the node. Returns empty if the command succeeds
      * without that step.
      */
-    private static Optional<ClusterNode> whoSays(
+    private static Optional<ClusterNode> awaitNodeLoggingStep(
             String step, TestCluster cluster, CompletableFuture<Cli.Result> replacing) {
         List<ClusterNode> found = new ArrayList<>();
-        Waiting.until("a leader has logged '" + step + "'", () -> {
-            cluster.running().stream()
-                    .filter(node -> node.log().linesOfThisLife().stream().anyMatch(line -> isAbout(step, line)))
+        Await.until("a leader has logged '" + step + "'", () -> {
+            cluster.runningNodes().stream()
+                    .filter(node -> node.log().linesSinceStartup().stream().anyMatch(line -> isLogLineForStep(step, line)))
                     .forEach(found::add);
             return !found.isEmpty() || replacing.isDone();
         });
         if (found.isEmpty()) {
-            Cli.Result ended = replacing.join();
-            assertThat(ended.exitCode()).as("before '%s': %s", step, ended).isZero();
+            Cli.Result result = replacing.join();
+            assertThat(result.exitCode()).as("before '%s': %s", step, result).isZero();
         }
         return found.stream().findFirst();
     }
 
-    private static boolean isAbout(String step, String line) {
-        return line.contains(step) && (step.equals(BEGINNING) || line.contains("changed the members"));
+    private static boolean isLogLineForStep(String step, String line) {
+        return line.contains(step) && (step.equals(CHANGE_STARTED) || line.contains("changed the members"));
     }
 
     /** Retries {@code member replace} until it succeeds, because it can fail during or just after a leader change. */
-    private static Cli.Result replacedAtLast(TestCluster cluster, ClusterNode old, ClusterNode coming) {
-        Cli.Result result = replace(cluster, old, coming).join();
-        for (int i = 1; i < TRIES && result.exitCode() != 0; i++) {
-            result = replace(cluster, old, coming).join();
+    private static Cli.Result replaceWithRetries(TestCluster cluster, ClusterNode oldNode, ClusterNode newNode) {
+        Cli.Result result = replaceAsync(cluster, oldNode, newNode).join();
+        for (int i = 1; i < ATTEMPTS_MAX && result.exitCode() != 0; i++) {
+            result = replaceAsync(cluster, oldNode, newNode).join();
         }
         assertThat(result.exitCode()).as("%s", result).isZero();
-        TestCluster.awaitReady(coming);
+        TestCluster.awaitReady(newNode);
         return result;
     }
 
-    private static CompletableFuture<Cli.Result> replace(TestCluster cluster, ClusterNode old, ClusterNode coming) {
-        Cli cli = members(cluster, coming);
+    private static CompletableFuture<Cli.Result> replaceAsync(TestCluster cluster, ClusterNode oldNode, ClusterNode newNode) {
+        Cli cli = cliWithJoiningNodeFirst(cluster, newNode);
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        List<String> line = new ArrayList<>(List.of("member", "replace", old.name()));
+                        List<String> line = new ArrayList<>(List.of("member", "replace", oldNode.name()));
                         // A node at the old address need not be named.
-                        if (!coming.name().equals(old.name())) {
-                            line.add(coming.address().member(coming.name()));
+                        if (!newNode.name().equals(oldNode.name())) {
+                            line.add(newNode.address().toMemberSpec(newNode.name()));
                         }
                         line.addAll(List.of("--wait=20s", "--timeout=20s", "-o", "json"));
                         return cli.run(line.toArray(String[]::new));
@@ -210,13 +210,13 @@ class ReplaceMemberTest {
      * Returns a CLI whose first endpoint is the joining node. That node does not know the leader yet, so the CLI has to
      * fall back to a member.
      */
-    private static Cli members(TestCluster cluster, ClusterNode coming) {
+    private static Cli cliWithJoiningNodeFirst(TestCluster cluster, ClusterNode newNode) {
         return cluster.cli()
-                .with(
+                .withEnv(
                         "QUORUMGATE_ENDPOINTS",
                         String.join(
                                 ",",
-                                Stream.concat(Stream.of(coming), cluster.running().stream())
+                                Stream.concat(Stream.of(newNode), cluster.runningNodes().stream())
                                         .map(node -> node.address().admin())
                                         .distinct()
                                         .toList()));
@@ -225,8 +225,8 @@ class ReplaceMemberTest {
     private static List<String> voters(TestCluster cluster) throws IOException, InterruptedException {
         String text = cluster.leader().gateway().get("/api/v2/cluster").text();
         List<String> voters = new ArrayList<>();
-        for (JsonElement each : JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("members")) {
-            JsonObject member = each.getAsJsonObject();
+        for (JsonElement element : JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("members")) {
+            JsonObject member = element.getAsJsonObject();
             if (member.get("votes").getAsBoolean()) {
                 voters.add(member.get("name").getAsString());
             }

@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SameFlagsTest {
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
-    void aBackupIsRestoredOnlyIfNoMemberHasData(int nodes, TestRun run) throws Exception {
+    void restoresBackupOnlyIfNoMemberHasData(int nodes, TestRun run) throws Exception {
         Path backup = run.directory("backups").resolve("saved.qgb");
         TestCluster source = run.cluster().nodes(1).start();
         assertThat(source.leader().gateway().push("/job/saved", "a 1\n").status())
                 .isEqualTo(200);
-        source.cli().require("backup", "save", backup.toString());
+        source.cli().runChecked("backup", "save", backup.toString());
         source.leader().kill();
         Directories.delete(source.node("n1").storage());
 
@@ -40,8 +40,8 @@ class SameFlagsTest {
             first.kill();
             Directories.delete(first.storage());
             first.start();
-            first.log().awaitSaying("is waiting to be added");
-            cluster.cli().require("member", "replace", "n1", "--wait=60s");
+            first.log().awaitMessage("is waiting to be added");
+            cluster.cli().runChecked("member", "replace", "n1", "--wait=60s");
         }
         first.kill();
         first.start();
@@ -52,7 +52,7 @@ class SameFlagsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing.qgb", "damaged.qgb"})
-    void aBadBackupStopsTheStartAndLeavesTheDirectoryNew(String name, TestRun run) throws Exception {
+    void badBackupFailsStartupWithoutInitializingDirectory(String name, TestRun run) throws Exception {
         Path file = Files.writeString(run.directory("backups").resolve("damaged.qgb"), "no backup")
                 .resolveSibling(name);
         ClusterNode node = run.cluster()
@@ -70,13 +70,13 @@ class SameFlagsTest {
     }
 
     @Test
-    void membersWithoutTheBackupBeginNoEmptyCluster(TestRun run) throws Exception {
+    void bootstrapFailsIfOnlySomeMembersRestoreBackup(TestRun run) throws Exception {
         TestCluster cluster =
-                run.cluster().flagsOf("n1", "--backup.restore-from=saved.qgb").build();
+                run.cluster().nodeFlags("n1", "--backup.restore-from=saved.qgb").build();
         cluster.node("n1").start();
         cluster.node("n2").start();
 
         assertThat(cluster.node("n2").process().awaitExit()).isNotZero();
-        cluster.node("n2").log().awaitSaying("set --backup.restore-from on all of them");
+        cluster.node("n2").log().awaitMessage("set --backup.restore-from on all of them");
     }
 }

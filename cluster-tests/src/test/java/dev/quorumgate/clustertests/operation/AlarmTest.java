@@ -7,9 +7,9 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
-import dev.quorumgate.clustertests.storage.DamagedFiles;
+import dev.quorumgate.clustertests.storage.FileCorruption;
 import dev.quorumgate.clustertests.storage.LogSegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,27 +40,27 @@ class AlarmTest {
 
     @Tag("long")
     @Test
-    void showsAnAlarmUntilItsCauseIsGone(TestRun run) throws Exception {
+    void noSpaceAlarmPersistsUntilDiskSpaceIsFreed(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().nodes(1).flags("--storage.reserve=24MiB").build();
-        SmallDisk disk = SmallDisk.under(run, cluster.node("n1"), 96);
+        SmallDisk disk = SmallDisk.mountFor(run, cluster.node("n1"), 96);
         cluster.startAll();
         cluster.awaitAllReady();
         Cli cli = cluster.cli();
-        assertThat(cli.require("alarm", "list").out()).doesNotContain("NOSPACE");
+        assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("NOSPACE");
         assertThat(cli.run("alarm", "clear").exitCode()).isZero();
         assertThat(cli.run("alarm", "clear", "n1").exitCode()).isEqualTo(NOT_FOUND);
         assertThat(cli.run("alarm", "clear", "n1", "FULL").exitCode()).isEqualTo(USAGE);
 
-        disk.fillBut(16L << 20);
-        Waiting.until(
-                "the alarm is up", () -> cli.require("alarm", "list").out().contains("NOSPACE"));
+        disk.fillLeaving(16L << 20);
+        Await.until(
+                "the alarm is up", () -> cli.runChecked("alarm", "list").out().contains("NOSPACE"));
 
-        assertThat(cli.require("alarm", "list").out())
+        assertThat(cli.runChecked("alarm", "list").out())
                 .containsPattern("MEMBER +KIND +SINCE +DETAIL")
                 .containsPattern("n1 +NOSPACE .*24 MiB must stay free");
-        assertThat(cli.require("alarm", "list", "-o", "yaml").out()).contains("kind: NOSPACE");
-        assertThat(cli.require("alarm", "list", "-o", "json")
+        assertThat(cli.runChecked("alarm", "list", "-o", "yaml").out()).contains("kind: NOSPACE");
+        assertThat(cli.runChecked("alarm", "list", "-o", "json")
                         .json()
                         .getAsJsonArray("alarms")
                         .get(0)
@@ -68,10 +68,10 @@ class AlarmTest {
                         .keySet())
                 .contains("member", "kind", "since", "detail");
         assertThat(cli.run("health").exitCode()).isEqualTo(DEGRADED);
-        assertThat(cli.require("status").out()).contains("NOSPACE");
-        Cli.Result kept = cli.run("alarm", "clear", "n1", "nospace");
-        assertThat(kept.exitCode()).as(kept.toString()).isEqualTo(REFUSED);
-        assertThat(kept.out()).containsPattern("n1 +NOSPACE +no ");
+        assertThat(cli.runChecked("status").out()).contains("NOSPACE");
+        Cli.Result rejectedClear = cli.run("alarm", "clear", "n1", "nospace");
+        assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
+        assertThat(rejectedClear.out()).containsPattern("n1 +NOSPACE +no ");
         assertThat(cluster.node("n1").gateway().nodeMetrics().samples())
                 .anySatisfy((series, value) -> assertThat(series)
                         .contains("quorumgate_alarm{")
@@ -82,49 +82,49 @@ class AlarmTest {
 
         assertThat(cli.run("alarm", "clear", "--dry-run").exitCode()).isZero();
         assertThat(cli.run("alarm", "clear").exitCode()).isZero();
-        assertThat(cli.require("alarm", "list").out()).doesNotContain("NOSPACE");
+        assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("NOSPACE");
         assertThat(cli.run("health").exitCode()).isZero();
     }
 
     @Tag("long")
     @Test
-    void theGroupsOfADamagedSingleNodeAreCopiedToANewNode(TestRun run) throws Exception {
+    void importsGroupsFromCorruptSingleNodeIntoNewNode(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
         Cli cli = cluster.cli();
         cli.applyRules("rules: [{match: '{}', aggregate: true}]");
         assertThat(node.gateway().push("/job/a", "m_total 100\n").status()).isEqualTo(200);
-        cli.require("snapshot", "create");
-        Path table = DamagedFiles.newest(node.storage().resolve("raft"), ".*\\.sst");
-        DamagedFiles.changeByte(table, Files.size(table) / 3);
+        cli.runChecked("snapshot", "create");
+        Path table = FileCorruption.findNewestFile(node.storage().resolve("raft"), ".*\\.sst");
+        FileCorruption.invertByte(table, Files.size(table) / 3);
 
         Cli.Result backup = cli.run(
                 "backup", "save", run.directory("backups").resolve("all.qgb").toString());
 
         assertThat(backup.exitCode()).as(backup.toString()).isNotZero();
         assertAlarm(cli, "n1", "CORRUPT");
-        Cli.Result kept = cli.run("alarm", "clear");
-        assertThat(kept.exitCode()).as(kept.toString()).isEqualTo(REFUSED);
+        Cli.Result rejectedClear = cli.run("alarm", "clear");
+        assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
 
         ClusterNode fresh = run.cluster().startSingle("fresh");
         Cli freshCli = Cli.of(run, List.of(fresh.address().admin()));
-        freshCli.applyRules(cli.require("rules", "get").out());
-        freshCli.require("import", node.gateway().url());
+        freshCli.applyRules(cli.runChecked("rules", "get").out());
+        freshCli.runChecked("import", node.gateway().url());
         fresh.gateway().push("/job/a", "m_total 5\n");
         assertThat(fresh.gateway().scrapePushed().text()).contains("m_total{instance=\"\",job=\"a\"} 105\n");
 
-        DamagedFiles.changeByte(table, Files.size(table) / 3);
+        FileCorruption.invertByte(table, Files.size(table) / 3);
 
         assertThat(cli.run("alarm", "clear").exitCode()).isZero();
-        assertThat(cli.require("alarm", "list").out()).doesNotContain("CORRUPT");
+        assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("CORRUPT");
     }
 
     /** Simulates a node that applied a log entry differently, as a bug or faulty memory might cause. */
     @Tag("long")
     @Test
-    void runbookForANodeWithDifferentData(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
-        ClusterNode differing = cluster.followers().get(0);
+    void replacingDivergedMemberClearsAlarm(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        ClusterNode divergedNode = cluster.followers().get(0);
         assertThat(cluster.leader()
                         .gateway()
                         .push("/job/a", "m " + VALUE + "\n")
@@ -132,77 +132,77 @@ class AlarmTest {
                 .isEqualTo(200);
         cluster.awaitEqualStates();
         Cli cli = cluster.cli();
-        differing.kill();
-        Path segment = DamagedFiles.newest(differing.storage().resolve("raft"), "log_inprogress_.*");
-        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), AlarmTest::withAnotherValue));
-        differing.start();
-        TestCluster.awaitReady(differing);
+        divergedNode.kill();
+        Path segment = FileCorruption.findNewestFile(divergedNode.storage().resolve("raft"), "log_inprogress_.*");
+        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), AlarmTest::withIncrementedValue));
+        divergedNode.start();
+        TestCluster.awaitReady(divergedNode);
 
         Cli.Result verify = cli.run("verify");
 
         assertThat(verify.exitCode()).as(verify.toString()).isEqualTo(FAILED);
         assertThat(verify.out()).contains("job=\"a\"");
-        assertAlarm(cli, differing.name(), "DIVERGED");
-        Cli.Result kept = cli.run("alarm", "clear");
-        assertThat(kept.exitCode()).as(kept.toString()).isEqualTo(REFUSED);
+        assertAlarm(cli, divergedNode.name(), "DIVERGED");
+        Cli.Result rejectedClear = cli.run("alarm", "clear");
+        assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
 
-        cli.require("drain", differing.name());
-        assertReplacementRepairs(run, cluster, differing);
+        cli.runChecked("drain", divergedNode.name());
+        assertReplacementRepairs(run, cluster, divergedNode);
     }
 
     @Tag("long")
     @Test
-    void runbookForAMemberWithADamagedSnapshot(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.NO_ELECTION).start();
+    void replacingMemberWithCorruptSnapshotClearsAlarm(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode healthy = cluster.leader();
-        ClusterNode damaged = cluster.followers().get(0);
+        ClusterNode corruptNode = cluster.followers().get(0);
         healthy.gateway().push("/job/a", "m " + VALUE + "\n");
         cluster.awaitEqualStates();
         Cli cli = cluster.cli();
-        cli.require("snapshot", "create");
-        Path table = DamagedFiles.newest(damaged.storage().resolve("raft"), ".*\\.sst");
-        DamagedFiles.changeByte(table, Files.size(table) / 3);
+        cli.runChecked("snapshot", "create");
+        Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
+        FileCorruption.invertByte(table, Files.size(table) / 3);
         String file = run.directory("backups").resolve("all.qgb").toString();
-        assertThat(cli.run("backup", "save", "--from", damaged.name(), file).exitCode())
+        assertThat(cli.run("backup", "save", "--from", corruptNode.name(), file).exitCode())
                 .isNotZero();
-        assertAlarm(cli, damaged.name(), "CORRUPT");
+        assertAlarm(cli, corruptNode.name(), "CORRUPT");
 
-        cli.require("backup", "save", "--from", healthy.name(), file);
-        assertReplacementRepairs(run, cluster, damaged);
+        cli.runChecked("backup", "save", "--from", healthy.name(), file);
+        assertReplacementRepairs(run, cluster, corruptNode);
 
-        cli.require("backup", "save", "--from", damaged.name(), file, "--overwrite");
+        cli.runChecked("backup", "save", "--from", corruptNode.name(), file, "--overwrite");
     }
 
     private static void assertReplacementRepairs(TestRun run, TestCluster cluster, ClusterNode broken)
             throws Exception {
         broken.process().stop();
-        cluster.forget(broken);
+        cluster.unregister(broken);
         Cli cli = cluster.cli();
-        ClusterNode fresh = cluster.joinAt(broken.address(), run.directory("empty"), broken.name());
+        ClusterNode fresh = cluster.addJoiningNodeAt(broken.address(), run.directory("empty"), broken.name());
         fresh.start();
 
-        cli.require("member", "replace", broken.name(), "--wait", "60s");
-        cli.require("verify");
+        cli.runChecked("member", "replace", broken.name(), "--wait", "60s");
+        cli.runChecked("verify");
 
-        assertThat(cli.require("alarm", "list").out()).doesNotContain("CORRUPT", "DIVERGED");
+        assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("CORRUPT", "DIVERGED");
         TestCluster.awaitReady(fresh);
         assertThat(fresh.gateway().scrapePushed().text()).contains("m{instance=\"\",job=\"a\"} 1.234567e+06\n");
     }
 
     private static void assertAlarm(Cli cli, String member, String kind) throws Exception {
-        assertThat(cli.require("alarm", "list").out()).containsPattern(member + " +" + kind + " ");
+        assertThat(cli.runChecked("alarm", "list").out()).containsPattern(member + " +" + kind + " ");
     }
 
     /** Returns a copy of a push's log entry in which {@link #VALUE} is incremented by 1. */
-    static LogEntryProto withAnotherValue(LogEntryProto entry) {
+    static LogEntryProto withIncrementedValue(LogEntryProto entry) {
         StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
         byte[] data = command.getLogData().toByteArray();
         ByteBuffer values = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
-        int at = 0;
-        while (values.getDouble(at) != VALUE) {
-            at++;
+        int offset = 0;
+        while (values.getDouble(offset) != VALUE) {
+            offset++;
         }
-        values.putDouble(at, VALUE + 1);
+        values.putDouble(offset, VALUE + 1);
         return entry.toBuilder()
                 .setStateMachineLogEntry(command.toBuilder().setLogData(ByteString.copyFrom(data)))
                 .build();

@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,16 +32,16 @@ class CipherOrderTest {
     @CsvSource({"1, '', " + CHACHA20, "4, '', " + AES, "1, ChaCha20-Poly1305, " + AES})
     void prefersChaCha20OnlyWithoutC2(int compilerLevel, String disabled, String preferred, TestRun run)
             throws Exception {
-        Certificates tls = Certificates.make(run.directory("tls"), "n1");
+        Certificates tls = Certificates.create(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
                 run.directory("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
         Path security = Files.writeString(
                 run.directory("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
         String options = "-XX:TieredStopAtLevel=" + compilerLevel + " -Djava.security.properties=" + security;
-        String otlp = "127.0.0.1:" + FreePorts.take();
+        String otlp = "127.0.0.1:" + FreePorts.allocate();
         ClusterNode node = run.cluster()
                 .nodes(1)
-                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=" + options))
+                .commandPrefix("n1", List.of("env", "_JAVA_OPTIONS=" + options))
                 .flags(
                         "--web.config.file=" + webConfig,
                         "--otlp.grpc-listen-address=" + otlp,
@@ -50,12 +50,12 @@ class CipherOrderTest {
                         "--cluster.tls-ca-file=" + tls.ca())
                 .build()
                 .node("n1");
-        start(node);
+        startAndAwaitReady(node);
 
         for (String address : List.of(
                 node.address().http(), node.address().raft(), node.address().admin(), otlp)) {
-            assertThat(handshake(address, AES + ":" + CHACHA20)).as(address).contains("Cipher is " + preferred);
-            assertThat(handshake(address, AES)).as(address).contains("Cipher is " + AES);
+            assertThat(negotiateCipher(address, AES + ":" + CHACHA20)).as(address).contains("Cipher is " + preferred);
+            assertThat(negotiateCipher(address, AES)).as(address).contains("Cipher is " + AES);
         }
     }
 
@@ -63,33 +63,33 @@ class CipherOrderTest {
      * Performs a TLS handshake with OpenSSL, and returns the output line that names the cipher. The remaining output
      * can contain binary HTTP/2 frames.
      */
-    private static String handshake(String address, String suites) throws Exception {
+    private static String negotiateCipher(String address, String suites) throws Exception {
         String line = "openssl s_client -alpn h2 -connect $0 -ciphersuites $1 </dev/null 2>&1 | grep -a 'Cipher is'";
         return Shell.run(List.of("sh", "-c", line, address, suites)).output();
     }
 
     @Test
     @Tag("long")
-    void prefersAesIfTheWebConfigurationListsCipherSuites(TestRun run) throws Exception {
-        Certificates.make(run.directory("tls"), "n1");
+    void prefersAesIfWebConfigListsCipherSuites(TestRun run) throws Exception {
+        Certificates.create(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: n1.crt, key_file: n1.key,"
                         + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}\n");
         ClusterNode node = run.cluster()
                 .nodes(1)
-                .prefixOf("n1", List.of("env", "_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"))
+                .commandPrefix("n1", List.of("env", "_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"))
                 .flags("--web.config.file=" + webConfig)
                 .build()
                 .node("n1");
-        start(node);
+        startAndAwaitReady(node);
 
-        assertThat(handshake(node.address().http(), CHACHA20 + ":" + AES)).contains("Cipher is " + AES);
+        assertThat(negotiateCipher(node.address().http(), CHACHA20 + ":" + AES)).contains("Cipher is " + AES);
     }
 
-    private static void start(ClusterNode node) throws Exception {
+    private static void startAndAwaitReady(ClusterNode node) throws Exception {
         node.start();
-        Waiting.until(
+        Await.until(
                 "the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
     }
 }

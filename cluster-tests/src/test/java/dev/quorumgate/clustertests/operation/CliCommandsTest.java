@@ -13,7 +13,7 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CliCommandsTest {
     private static final String INPUT = "m 1\n";
-    private static final String PATIENT = "--timeout=30s";
+    private static final String LONG_TIMEOUT = "--timeout=30s";
 
     private TestCluster cluster;
     private String clusterId = "";
@@ -48,18 +48,18 @@ class CliCommandsTest {
      * A test case: a CLI command that can be run repeatedly, and its expected output.
      *
      * @param line the command line, with upper-case placeholders
-     * @param table a pattern that the table output must contain
+     * @param tablePattern a pattern that the table output must contain
      * @param path the path to a value in the JSON and YAML output, as slash-separated keys and array indexes
-     * @param fact a pattern that the value at the path must match
+     * @param valuePattern a pattern that the value at the path must match
      */
-    private record Command(String line, String table, String path, String fact) {
+    private record Command(String line, String tablePattern, String path, String valuePattern) {
         @Override
         public String toString() {
             return line;
         }
     }
 
-    static Stream<Command> online() {
+    static Stream<Command> onlineCommandSupportsAllOutputFormats() {
         return Stream.of(
                 new Command("status", "(?s)NAME +ROLE .*n2 +(leader|follower) ", "members/1/name", "n2"),
                 new Command("health", "(?s)NAME +REACHED .*n3 +yes ", "healthy", "true"),
@@ -96,7 +96,7 @@ class CliCommandsTest {
                 new Command("backup save BACKUP --overwrite", "cluster id +CLUSTER_ID", "groups", "1"));
     }
 
-    static Stream<Command> offline() {
+    static Stream<Command> offlineCommandSupportsAllOutputFormats() {
         return Stream.of(
                 new Command("version", "quorumgate, version ", "version", ".+"),
                 new Command("backup inspect BACKUP", "groups +1", "node", "n[123]"),
@@ -113,44 +113,44 @@ class CliCommandsTest {
      *
      * @param id the cluster ID for {@code --force}, which is needed because the directory alone forms a quorum
      */
-    private static List<Command> onADirectory(String id) {
+    private static List<Command> recoverCommands(String id) {
         return List.of(
                 new Command("recover plan STORAGE", "(?s)FOLDER +NODE .*STORAGE +n1 ", "folders/0/node", "n1"),
                 new Command("recover apply STORAGE --dry-run --force " + id, "new members +n1=", "groups", "1"));
     }
 
     @BeforeAll
-    void startAll(TestRun run) throws Exception {
+    void startSharedCluster(TestRun run) throws Exception {
         cluster = run.cluster().start();
         storage = run.directory("restored").toString();
         backup = run.directory("backups").resolve("a.qgb").toString();
         Cli cli = cluster.cli();
-        assertThat(cli.runWith(INPUT, "push", "-", "--job", "etl", "-g", "zone=eu")
+        assertThat(cli.runWithInput(INPUT, "push", "-", "--job", "etl", "-g", "zone=eu")
                         .exitCode())
                 .isZero();
-        clusterId = cli.require("status", "-o", "json").json().get("cluster_id").getAsString();
-        cli.require("backup", "save", backup);
+        clusterId = cli.runChecked("status", "-o", "json").json().get("cluster_id").getAsString();
+        cli.runChecked("backup", "save", backup);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource
-    void online(Command command) throws Exception {
-        assertSaysTheSameInEachFormat(cluster.cli(), command, PATIENT);
+    void onlineCommandSupportsAllOutputFormats(Command command) throws Exception {
+        assertSameOutputInAllFormats(cluster.cli(), command, LONG_TIMEOUT);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource
-    void offline(Command command) throws Exception {
-        assertSaysTheSameInEachFormat(cluster.cli(), command);
+    void offlineCommandSupportsAllOutputFormats(Command command) throws Exception {
+        assertSameOutputInAllFormats(cluster.cli(), command);
     }
 
     @Tag("long")
     @Test
-    void flagsMayComeBeforeTheCommand() throws Exception {
+    void acceptsFlagsBeforeCommand() throws Exception {
         assertThat(cluster.cli()
-                        .require(PATIENT, "-o", "json", "member", "list")
+                        .runChecked(LONG_TIMEOUT, "-o", "json", "member", "list")
                         .json()
                         .keySet())
                 .contains("members");
@@ -158,17 +158,17 @@ class CliCommandsTest {
 
     @Tag("long")
     @Test
-    void theHelpFitsOnAScreen() throws Exception {
-        assertThat(cluster.cli().require("help").out().lines()).hasSizeLessThan(35);
-        assertThat(cluster.cli().require("--help-long").out()).contains("--web.listen-address");
+    void helpFitsOnOneScreen() throws Exception {
+        assertThat(cluster.cli().runChecked("help").out().lines()).hasSizeLessThan(35);
+        assertThat(cluster.cli().runChecked("--help-long").out()).contains("--web.listen-address");
     }
 
     @Tag("long")
     @Test
-    void onADirectory(TestRun run) throws Exception {
+    void recoverCommandsSupportAllOutputFormats(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
         storage = run.directory("data").toString();
-        NodeProcess node = run.node(
+        NodeProcess node = run.newNode(
                 "alone",
                 List.of(
                         "--web.listen-address=" + address.http(),
@@ -177,116 +177,116 @@ class CliCommandsTest {
                         "--storage.path=" + storage));
         Gateway gateway = new Gateway(address.httpUri());
         node.start();
-        Waiting.until("the node is ready", gateway::isReady);
+        Await.until("the node is ready", gateway::isReady);
         assertThat(gateway.push("/job/etl", INPUT).status()).isEqualTo(200);
         node.stop();
 
         Cli cli = Cli.of(run, List.of());
-        String id = cli.require("recover", "plan", storage, "-o", "json")
+        String id = cli.runChecked("recover", "plan", storage, "-o", "json")
                 .json()
                 .get("cluster_id")
                 .getAsString();
-        for (Command command : onADirectory(id)) {
-            assertSaysTheSameInEachFormat(cli, command);
+        for (Command command : recoverCommands(id)) {
+            assertSameOutputInAllFormats(cli, command);
         }
     }
 
     @Tag("long")
     @Test
-    void exitCodesReportTheResult(TestRun run) throws Exception {
-        TestCluster shrinking = run.cluster().flags(TestCluster.NO_ELECTION).start();
+    void exitCodeIdentifiesEachKindOfFailure(TestRun run) throws Exception {
+        TestCluster shrinking = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         Cli cli = shrinking.cli();
 
-        expect(cli, 1, "invalid label name", "push - --job etl");
-        expect(cli, 2, "did you mean|Possible solutions|--outptu", "status --outptu json");
-        expect(cli, 2, "Did you mean: quorumgate status", "statu");
-        expect(cli, 2, "expected one of list", "member");
-        expect(cli, 2, "matchers, at character", "group list --match {job= " + PATIENT);
-        expect(cli, 3, "there is no group", "group get --job nobody");
-        expect(cli, 3, "there is no group", "group delete-series --job none --match m");
-        expect(cli, 3, "there is no member 'n9'", "member remove n9");
-        expect(cli, 3, "there is no member 'n9'", "member replace n9");
-        expect(cli, 3, "serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");
-        expect(cli, 4, "127.0.0.1:1: ", "status --endpoints 127.0.0.1:1");
+        assertExitCodeAndOutput(cli, 1, "invalid label name", "push - --job etl");
+        assertExitCodeAndOutput(cli, 2, "did you mean|Possible solutions|--outptu", "status --outptu json");
+        assertExitCodeAndOutput(cli, 2, "Did you mean: quorumgate status", "statu");
+        assertExitCodeAndOutput(cli, 2, "expected one of list", "member");
+        assertExitCodeAndOutput(cli, 2, "matchers, at character", "group list --match {job= " + LONG_TIMEOUT);
+        assertExitCodeAndOutput(cli, 3, "there is no group", "group get --job nobody");
+        assertExitCodeAndOutput(cli, 3, "there is no group", "group delete-series --job none --match m");
+        assertExitCodeAndOutput(cli, 3, "there is no member 'n9'", "member remove n9");
+        assertExitCodeAndOutput(cli, 3, "there is no member 'n9'", "member replace n9");
+        assertExitCodeAndOutput(cli, 3, "serve --cluster.node-id=n4", "member add n4=127.0.0.1:1:2 --wait 200ms");
+        assertExitCodeAndOutput(cli, 4, "127.0.0.1:1: ", "status --endpoints 127.0.0.1:1");
         NodeAddress address = shrinking.leader().address();
-        expect(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());
-        expect(cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
-        expect(cli, 6, "requires the cluster id", "wipe");
-        expect(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
+        assertExitCodeAndOutput(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());
+        assertExitCodeAndOutput(cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
+        assertExitCodeAndOutput(cli, 6, "requires the cluster id", "wipe");
+        assertExitCodeAndOutput(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
         Cli.Result forced = cli.run("member", "remove", "n3", "--force", "0000", "--dry-run");
         assertThat(forced.exitCode()).as("%s", forced).isEqualTo(2);
 
         ClusterNode killed = shrinking.followers().get(0);
         killed.kill();
-        Waiting.untilAsserted("the loss shows", () -> expect(cli, 9, "degraded", "health --timeout 2s"));
-        expect(cli, 0, "silent", "status");
-        ClusterNode leader = TestCluster.leaderAmong(shrinking.except(killed));
-        ClusterNode left = shrinking.except(killed).stream()
+        Await.untilAsserted("the loss shows", () -> assertExitCodeAndOutput(cli, 9, "degraded", "health --timeout 2s"));
+        assertExitCodeAndOutput(cli, 0, "silent", "status");
+        ClusterNode leader = TestCluster.leaderAmong(shrinking.nodesExcept(killed));
+        ClusterNode survivor = shrinking.nodesExcept(killed).stream()
                 .filter(node -> !node.equals(leader))
                 .findFirst()
                 .orElseThrow();
-        expect(cli, 6, "could no longer accept writes", "member remove " + left.name());
+        assertExitCodeAndOutput(cli, 6, "could no longer accept writes", "member remove " + survivor.name());
 
         leader.process().pause();
-        Cli only = shrinking.cli().with("QUORUMGATE_ENDPOINTS", left.address().admin());
-        expect(only, 5, "no leader has a quorum|leader", "leader show");
-        expect(only, 5, "leader|majority", "leader transfer");
-        expect(only, 5, "leader|majority", "health --timeout 6s");
-        expect(only, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
-        expect(only, 0, "no majority, nothing can be stored", "status");
+        Cli survivorCli = shrinking.cli().withEnv("QUORUMGATE_ENDPOINTS", survivor.address().admin());
+        assertExitCodeAndOutput(survivorCli, 5, "no leader has a quorum|leader", "leader show");
+        assertExitCodeAndOutput(survivorCli, 5, "leader|majority", "leader transfer");
+        assertExitCodeAndOutput(survivorCli, 5, "leader|majority", "health --timeout 6s");
+        assertExitCodeAndOutput(survivorCli, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
+        assertExitCodeAndOutput(survivorCli, 0, "no majority, nothing can be stored", "status");
         leader.process().resume();
         killed.start();
 
-        cli.require("health", "--wait", "60s");
+        cli.runChecked("health", "--wait", "60s");
     }
 
-    private static void expect(Cli cli, int code, String words, String line) throws Exception {
-        expect(cli, code, words, line, "m{ 1\n");
+    private static void assertExitCodeAndOutput(Cli cli, int code, String outputPattern, String line) throws Exception {
+        assertExitCodeAndOutput(cli, code, outputPattern, line, "m{ 1\n");
     }
 
-    private static void expect(Cli cli, int code, String words, String line, String input) throws Exception {
+    private static void assertExitCodeAndOutput(Cli cli, int code, String outputPattern, String line, String input) throws Exception {
         // Usage errors need no timeout, and cases that depend on a timeout set their own.
-        boolean isTimed = code == 2 || line.contains("--timeout");
-        Cli.Result result = cli.runWith(input, (isTimed ? line : line + " " + PATIENT).split(" "));
+        boolean skipsLongTimeout = code == 2 || line.contains("--timeout");
+        Cli.Result result = cli.runWithInput(input, (skipsLongTimeout ? line : line + " " + LONG_TIMEOUT).split(" "));
 
         assertThat(result.exitCode()).as("%s: %s", line, result).isEqualTo(code);
-        assertThat(result.out() + result.err()).as(line).containsPattern(words);
+        assertThat(result.out() + result.err()).as(line).containsPattern(outputPattern);
     }
 
-    private void assertSaysTheSameInEachFormat(Cli cli, Command command, String... more) throws Exception {
-        Cli.Result table = run(cli, command, more);
-        Cli.Result json = run(cli, command, with(more, "-o", "json"));
-        Cli.Result yaml = run(cli, command, with(more, "--output=yaml"));
+    private void assertSameOutputInAllFormats(Cli cli, Command command, String... extraArguments) throws Exception {
+        Cli.Result table = run(cli, command, extraArguments);
+        Cli.Result json = run(cli, command, concat(extraArguments, "-o", "json"));
+        Cli.Result yaml = run(cli, command, concat(extraArguments, "--output=yaml"));
 
         // The doctor command exits with 1 if the test machine itself has a problem.
         Set<Integer> codes = command.line.equals("doctor") ? Set.of(0, 1) : Set.of(0);
         assertThat(List.of(table, json, yaml))
                 .allSatisfy(each -> assertThat(each.exitCode()).as("%s", each).isIn(codes));
-        assertThat(table.out()).containsPattern(filled(command.table));
-        assertThat(factOf(json.json(), command.path)).matches(filled(command.fact));
-        assertThat(factOf(yaml.yaml(), command.path)).matches(filled(command.fact));
-        assertThat(shapeOf(yaml.yaml())).isEqualTo(shapeOf(json.json()));
+        assertThat(table.out()).containsPattern(fillPlaceholders(command.tablePattern));
+        assertThat(valueAtPath(json.json(), command.path)).matches(fillPlaceholders(command.valuePattern));
+        assertThat(valueAtPath(yaml.yaml(), command.path)).matches(fillPlaceholders(command.valuePattern));
+        assertThat(jsonPaths(yaml.yaml())).isEqualTo(jsonPaths(json.json()));
         assertThat(table.out() + json.out() + yaml.out()).as("colours").doesNotContain("\u001b");
     }
 
-    private Cli.Result run(Cli cli, Command command, String... more) throws Exception {
-        return cli.runWith(INPUT, with(filled(command.line).split(" "), more));
+    private Cli.Result run(Cli cli, Command command, String... extraArguments) throws Exception {
+        return cli.runWithInput(INPUT, concat(fillPlaceholders(command.line).split(" "), extraArguments));
     }
 
-    private String filled(String text) {
+    private String fillPlaceholders(String text) {
         return text.replace("CLUSTER_ID", clusterId)
                 .replace("BACKUP", backup)
                 .replace("STORAGE", storage)
                 .replace("NODE --", cluster.node("n1").gateway().url() + " --");
     }
 
-    private static String[] with(String[] words, String... more) {
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of(more));
-        return all.toArray(String[]::new);
+    private static String[] concat(String[] arguments, String... extraArguments) {
+        List<String> combined = new ArrayList<>(List.of(arguments));
+        combined.addAll(List.of(extraArguments));
+        return combined.toArray(String[]::new);
     }
 
-    private static String factOf(JsonElement tree, String path) {
+    private static String valueAtPath(JsonElement tree, String path) {
         JsonElement found = tree;
         for (String step : path.split("/", -1)) {
             found = found.isJsonArray()
@@ -300,20 +300,20 @@ class CliCommandsTest {
      * Returns the paths of all values and arrays in a JSON tree. The values are omitted because they change between
      * calls.
      */
-    private static Set<String> shapeOf(JsonElement tree) {
-        Set<String> shape = new TreeSet<>();
-        collect("", tree, shape);
-        return shape;
+    private static Set<String> jsonPaths(JsonElement tree) {
+        Set<String> paths = new TreeSet<>();
+        collectPaths("", tree, paths);
+        return paths;
     }
 
-    private static void collect(String path, JsonElement tree, Set<String> shape) {
+    private static void collectPaths(String path, JsonElement tree, Set<String> paths) {
         if (tree instanceof JsonObject object) {
-            object.entrySet().forEach(each -> collect(path + "/" + each.getKey(), each.getValue(), shape));
+            object.entrySet().forEach(each -> collectPaths(path + "/" + each.getKey(), each.getValue(), paths));
         } else if (tree instanceof JsonArray list) {
-            shape.add(path + "[]");
-            list.forEach(each -> collect(path + "[]", each, shape));
+            paths.add(path + "[]");
+            list.forEach(each -> collectPaths(path + "[]", each, paths));
         } else {
-            shape.add(path);
+            paths.add(path);
         }
     }
 }

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class CliConnectionsTest {
     @Test
-    void reachesAHostWithAnUnderscore(TestRun run) throws Exception {
+    void connectsToHostNameWithUnderscore(TestRun run) throws Exception {
         NodeAddress node = run.cluster().nodes(1).start().leader().address();
         Cli cli = cli(run, node, "");
 
-        for (String[] command : commands("my_gateway", node)) {
-            cli.require(command);
+        for (String[] command : commandsForHost("my_gateway", node)) {
+            cli.runChecked(command);
         }
         assertThat(cli.run("import", "https://my_gateway:" + node.httpPort()).err())
                 .contains("TLS for host names with an underscore");
@@ -39,33 +39,33 @@ class CliConnectionsTest {
 
     @Test
     void acceptsIpv6EndpointsOnlyInBrackets(TestRun run) throws Exception {
-        int closed = FreePorts.take();
+        int closedPort = FreePorts.allocate();
 
-        assertThat(Cli.of(run, List.of("[::1]:" + closed)).run("status").err())
+        assertThat(Cli.of(run, List.of("[::1]:" + closedPort)).run("status").err())
                 .contains("cannot reach the endpoint [::1]")
                 .doesNotContain("proxy");
-        assertThat(Cli.of(run, List.of("::1:" + closed)).run("status").err()).contains("invalid endpoint");
+        assertThat(Cli.of(run, List.of("::1:" + closedPort)).run("status").err()).contains("invalid endpoint");
     }
 
     @Test
-    void namesTheProxyAndARemedyThatWorks(TestRun run) throws Exception {
+    void errorNamesBlockingProxyAndOptionToBypassProxy(TestRun run) throws Exception {
         NodeAddress node = run.cluster().nodes(1).start().leader().address();
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.start();
-        run.atEnd(() -> proxy.stop(0));
+        run.addCleanup(() -> proxy.stop(0));
         int port = proxy.getAddress().getPort();
         String options = "-Dhttp.proxyHost=127.0.0.1 -Dhttps.proxyHost=127.0.0.1 -Dhttp.proxyPort=" + port
                 + " -Dhttps.proxyPort=" + port + " -Dhttp.nonProxyHosts=other.test ";
         String remedy = "-Dhttp.nonProxyHosts=other.test|gateway.test";
 
-        for (String[] command : commands("gateway.test", node)) {
+        for (String[] command : commandsForHost("gateway.test", node)) {
             Cli.Result failed = cli(run, node, options).run(command);
             assertThat(failed.out() + failed.err()).contains("through the proxy 127.0.0.1:" + port, "'" + remedy + "'");
-            cli(run, node, options + remedy).require(command);
+            cli(run, node, options + remedy).runChecked(command);
         }
     }
 
-    private static List<String[]> commands(String host, NodeAddress node) {
+    private static List<String[]> commandsForHost(String host, NodeAddress node) {
         String url = "http://" + host + ":" + node.httpPort();
         return List.of(
                 new String[] {"status", "--endpoints=" + host + ":" + node.adminPort()},
@@ -77,6 +77,6 @@ class CliConnectionsTest {
         Path hosts =
                 Files.writeString(run.directory("etc").resolve("hosts"), node.host() + " my_gateway gateway.test\n");
         return Cli.of(run, List.of(node.admin()))
-                .with("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts + " " + options);
+                .withEnv("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts + " " + options);
     }
 }

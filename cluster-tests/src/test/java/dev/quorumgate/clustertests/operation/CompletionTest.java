@@ -46,78 +46,78 @@ class CompletionTest {
             """;
 
     @Test
-    void bashKnowsCommandsAndFlags(TestRun run) throws Exception {
-        Path script = script(run, "bash");
+    void bashCompletesCommandsAndFlags(TestRun run) throws Exception {
+        Path script = writeCompletionScript(run, "bash");
 
-        assertThat(bash(script, "")).contains("status", "member", "import", "doctor", "backup");
-        assertThat(bash(script, "se")).containsExactly("serve");
-        assertThat(bash(script, "serve", "--cluster.j")).containsExactly("--cluster.join");
-        assertThat(bash(script, "sta")).containsExactly("status");
-        assertThat(bash(script, "backup", ""))
+        assertThat(completeInBash(script, "")).contains("status", "member", "import", "doctor", "backup");
+        assertThat(completeInBash(script, "se")).containsExactly("serve");
+        assertThat(completeInBash(script, "serve", "--cluster.j")).containsExactly("--cluster.join");
+        assertThat(completeInBash(script, "sta")).containsExactly("status");
+        assertThat(completeInBash(script, "backup", ""))
                 .containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
-        assertThat(bash(script, "import", "--dry")).containsExactly("--dry-run");
-        assertThat(bash(script, "status", "--output", "j")).containsExactly("json");
-        assertThat(bash(script, "completion", "f")).containsExactly("fish");
+        assertThat(completeInBash(script, "import", "--dry")).containsExactly("--dry-run");
+        assertThat(completeInBash(script, "status", "--output", "j")).containsExactly("json");
+        assertThat(completeInBash(script, "completion", "f")).containsExactly("fish");
     }
 
     @Test
-    void fishKnowsTheSameCommandsAndTheirFlags(TestRun run) throws Exception {
-        assumeTrue(Shell.has("fish"), "skipped: the program 'fish' is missing");
-        Path script = script(run, "fish");
+    void fishCompletesSameCommandsAndFlagsAsBash(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("fish"), "skipped: the program 'fish' is missing");
+        Path script = writeCompletionScript(run, "fish");
 
-        assertThat(fish(script, "quorumgate "))
-                .containsExactlyInAnyOrderElementsOf(bash(script(run, "bash"), "").stream()
+        assertThat(completeInFish(script, "quorumgate "))
+                .containsExactlyInAnyOrderElementsOf(completeInBash(writeCompletionScript(run, "bash"), "").stream()
                         .filter(word -> !word.startsWith("-"))
                         .toList());
-        assertThat(fish(script, "quorumgate backup "))
+        assertThat(completeInFish(script, "quorumgate backup "))
                 .containsExactlyInAnyOrder("save", "inspect", "verify", "restore", "rewind");
-        assertThat(fish(script, "quorumgate serve --cluster.j")).containsExactly("--cluster.join");
-        assertThat(fish(script, "quorumgate import --dry")).containsExactly("--dry-run");
-        assertThat(fish(script, "quorumgate status --output j")).containsExactly("json");
-        assertThat(fish(script, "quorumgate completion f")).containsExactly("fish");
-        assertThat(fish(script, "quorumgate push " + script.getParent() + "/quorumgate.f"))
+        assertThat(completeInFish(script, "quorumgate serve --cluster.j")).containsExactly("--cluster.join");
+        assertThat(completeInFish(script, "quorumgate import --dry")).containsExactly("--dry-run");
+        assertThat(completeInFish(script, "quorumgate status --output j")).containsExactly("json");
+        assertThat(completeInFish(script, "quorumgate completion f")).containsExactly("fish");
+        assertThat(completeInFish(script, "quorumgate push " + script.getParent() + "/quorumgate.f"))
                 .containsExactly(script.toString());
     }
 
     @Test
     void zshCompletesCommandsAndFlags(TestRun run) throws Exception {
-        assumeTrue(Shell.has("zsh"), "skipped: the program 'zsh' is missing");
-        Path script = script(run, "zsh");
+        assumeTrue(Shell.isOnPath("zsh"), "skipped: the program 'zsh' is missing");
+        Path script = writeCompletionScript(run, "zsh");
 
-        assertThat(zsh(script, "quorumgate sta", "quorumgate status")).isTrue();
-        assertThat(zsh(script, "quorumgate backup ins", "quorumgate backup inspect"))
+        assertThat(completesInZsh(script, "quorumgate sta", "quorumgate status")).isTrue();
+        assertThat(completesInZsh(script, "quorumgate backup ins", "quorumgate backup inspect"))
                 .isTrue();
-        assertThat(zsh(script, "quorumgate import --dry", "quorumgate import --dry-run"))
+        assertThat(completesInZsh(script, "quorumgate import --dry", "quorumgate import --dry-run"))
                 .isTrue();
     }
 
-    private static Path script(TestRun run, String shell) throws Exception {
-        String text = Cli.of(run, List.of()).require("completion", shell).out();
+    private static Path writeCompletionScript(TestRun run, String shell) throws Exception {
+        String text = Cli.of(run, List.of()).runChecked("completion", shell).out();
         return Files.writeString(run.directory("scripts").resolve("quorumgate." + shell), text);
     }
 
-    private static List<String> bash(Path script, String... words) throws Exception {
+    private static List<String> completeInBash(Path script, String... words) throws Exception {
         List<String> command = new ArrayList<>(List.of("bash", "--norc", "-c", BASH, "bash"));
         command.addAll(List.of(words));
-        return lines(command, script);
+        return runAndReadLines(command, script);
     }
 
-    private static List<String> fish(Path script, String line) throws Exception {
-        return lines(List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C '" + line + "'"), script)
+    private static List<String> completeInFish(Path script, String line) throws Exception {
+        return runAndReadLines(List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C '" + line + "'"), script)
                 .stream()
                 .map(word -> word.split("\t", 2)[0])
                 .toList();
     }
 
-    private static boolean zsh(Path script, String typed, String wanted) throws Exception {
+    private static boolean completesInZsh(Path script, String typed, String expected) throws Exception {
         Shell.Result result = Shell.run(
-                List.of("timeout", "60", "zsh", "-f", "-c", ZSH, "zsh", typed, wanted),
+                List.of("timeout", "60", "zsh", "-f", "-c", ZSH, "zsh", typed, expected),
                 Map.of("SCRIPT", script.toString()),
                 "");
-        return result.succeeded() && result.output().contains(wanted);
+        return result.succeeded() && result.output().contains(expected);
     }
 
-    private static List<String> lines(List<String> command, Path script) throws Exception {
+    private static List<String> runAndReadLines(List<String> command, Path script) throws Exception {
         Shell.Result result = Shell.run(command, Map.of("SCRIPT", script.toString(), "HOME", "/nonexistent"), "");
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output()

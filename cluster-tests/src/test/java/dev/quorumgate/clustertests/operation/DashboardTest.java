@@ -25,7 +25,7 @@ class DashboardTest {
     private static final String RED = "#F2495C";
 
     @Test
-    void aHealthyNodeHasNoRedPanelAndTablesBeginWithTheName(TestRun run) throws Exception {
+    void healthyNodeHasNoRedPanelAndTableRowsStartWithJobName(TestRun run) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
         node.gateway().push("/job/etl/shard/120", "rows 1\n");
         node.gateway().get("/ping/job/backup/1");
@@ -34,10 +34,10 @@ class DashboardTest {
                 "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
                         .formatted(node.address().http()));
         Prometheus prometheus = Prometheus.start(
-                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
         prometheus.awaitScrapes(3);
 
-        assertThat(Dashboard.shipped().shown(prometheus))
+        assertThat(Dashboard.load().renderAsText(prometheus))
                 .contains("Failure tolerance: single node", "Failing jobs: Job=backup, Cause=exit_code")
                 .containsPattern("pushed groups: Job=etl, Age=[\\d.]+ (s|mins?), .*shard=120\n")
                 .doesNotContain(RED, "Time=");

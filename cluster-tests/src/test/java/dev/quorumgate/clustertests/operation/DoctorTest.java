@@ -13,7 +13,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @ClusterTest
 class DoctorTest {
-    private static final String SCRAPES = """
+    private static final String SCRAPE_CONFIG = """
             scrape_configs:
               - job_name: pushed
                 honor_labels: true
@@ -49,16 +49,16 @@ class DoctorTest {
 
     @Tag("long")
     @Test
-    void findsNothingToRepairInAHealthyCluster(TestRun run) throws Exception {
+    void reportsNoErrorsForHealthyCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(3).start();
-        Path file = Files.writeString(run.directory("prometheus").resolve("prometheus.yml"), SCRAPES);
+        Path file = Files.writeString(run.directory("prometheus").resolve("prometheus.yml"), SCRAPE_CONFIG);
         String http = cluster.leader().gateway().url();
 
         JsonObject report = cluster.cli()
                 .run("doctor", "-o", "json", "--scrape-config=" + file, "--http=" + http)
                 .json();
 
-        assertThat(findings(report))
+        assertThat(summarizeFindings(report))
                 .contains(
                         "ok quorum cluster",
                         "ok ports n1",
@@ -78,9 +78,9 @@ class DoctorTest {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"0.0.0.0, true, true", "127.0.0.1, true, false", "0.0.0.0, false, false"})
-    void warnsIfTheAdminPortBypassesAuthentication(String host, boolean hasUsers, boolean warns, TestRun run)
+    void warnsIfAdminPortBypassesAuthentication(String host, boolean hasUsers, boolean warns, TestRun run)
             throws Exception {
-        int port = FreePorts.take();
+        int port = FreePorts.allocate();
         Path web = Files.writeString(run.directory("web").resolve("web.yml"), hasUsers ? USERS : "{}");
         ClusterNode node = run.cluster()
                 .flags("--admin.listen-address=" + host + ":" + port, "--web.config.file=" + web, "--web.public-health")
@@ -91,25 +91,25 @@ class DoctorTest {
         assertThat(result.out().contains("anyone who can reach the admin port"))
                 .as(result.toString())
                 .isEqualTo(warns);
-        assertThat(findings(result.json())).doesNotContain("error flags " + node.name());
+        assertThat(summarizeFindings(result.json())).doesNotContain("error flags " + node.name());
     }
 
     @Tag("long")
     @Test
-    void reportsALostMemberAsOneError(TestRun run) throws Exception {
+    void reportsLostMemberAsSingleError(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(3).start();
         ClusterNode lost = cluster.followers().get(0);
         lost.kill();
 
         Cli.Result result = Cli.of(
                         run,
-                        cluster.all().stream()
+                        cluster.allNodes().stream()
                                 .map(node -> node.address().admin())
                                 .toList())
                 .run("doctor", "-o", "json");
 
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(1);
-        assertThat(findings(result.json()))
+        assertThat(summarizeFindings(result.json()))
                 .doesNotContain("ok quorum cluster")
                 .filteredOn(finding -> finding.matches("error (?!disk|file limit).*"))
                 .containsExactly("error members " + lost.name());
@@ -119,78 +119,78 @@ class DoctorTest {
                         "one more failure loses the quorum",
                         lost.address().raft(),
                         "the endpoint " + lost.address().admin());
-        for (JsonElement each : result.json().getAsJsonArray("findings")) {
-            JsonObject finding = each.getAsJsonObject();
+        for (JsonElement element : result.json().getAsJsonArray("findings")) {
+            JsonObject finding = element.getAsJsonObject();
             assertThat(finding.get("advice").getAsString().isEmpty())
                     .as(finding.toString())
                     .isEqualTo(finding.get("result").getAsString().equals("ok"));
         }
-        Cli.Result named = cluster.cli()
+        Cli.Result lostNodeResult = cluster.cli()
                 .run(
                         "doctor",
                         "--node=" + lost.name(),
                         "--http=" + lost.gateway().url());
-        assertThat(named.exitCode()).isEqualTo(3);
-        assertThat(named.out()).contains(lost.gateway().url());
+        assertThat(lostNodeResult.exitCode()).isEqualTo(3);
+        assertThat(lostNodeResult.out()).contains(lost.gateway().url());
         assertThat(cluster.cli()
-                        .runWith("access: [{user: etl, may: admin}]", "rules", "diff", "-")
+                        .runWithInput("access: [{user: etl, may: admin}]", "rules", "diff", "-")
                         .err())
                 .contains("the users of " + lost.name() + " were not checked");
     }
 
     @Tag("long")
     @Test
-    void reportsALockoutThatTheOperatorHasConfirmed(TestRun run) throws Exception {
+    void reportsAccessRulesThatLockOutClients(TestRun run) throws Exception {
         Path directory = run.directory("web");
         Path config = Files.writeString(directory.resolve("web.yml"), USERS);
         TestCluster cluster = run.cluster()
                 .nodes(2)
-                .flagsOf("n1", "--web.config.file=" + config)
+                .nodeFlags("n1", "--web.config.file=" + config)
                 .start();
         ClusterNode withoutUsers = cluster.node("n2");
         // Connect to the member on which the user exists.
         Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
         String rules = "access: [{user: etl, may: admin}]\n";
 
-        Cli.Result refused = cli.runWith(rules, "rules", "apply", "-", "-o", "json");
+        Cli.Result refused = cli.runWithInput(rules, "rules", "apply", "-", "-o", "json");
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(6);
         assertThat(refused.err()).contains("on n2, \"etl\" cannot authenticate", "add --yes");
         assertThat(refused.json().get("applied").getAsBoolean()).isFalse();
         assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(200);
 
-        assertThat(cli.runWith(rules, "rules", "apply", "-", "--yes").exitCode())
+        assertThat(cli.runWithInput(rules, "rules", "apply", "-", "--yes").exitCode())
                 .isZero();
         assertThat(withoutUsers.gateway().scrape().status()).isEqualTo(403);
-        assertThat(findings(cli.run("doctor", "-o", "json").json()))
+        assertThat(summarizeFindings(cli.run("doctor", "-o", "json").json()))
                 .filteredOn(finding -> finding.contains(" access "))
                 .containsExactly("error access n2");
 
         withoutUsers.kill();
         withoutUsers.start();
-        withoutUsers.log().awaitSaying("the access rules lock clients out");
+        withoutUsers.log().awaitMessage("the access rules lock clients out");
     }
 
     @Tag("long")
     @Test
-    void findsANodeOfAnotherClusterBehindABalancer(TestRun run) throws Exception {
+    void detectsNodeOfAnotherClusterBehindLoadBalancer(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(2).start();
-        String http = "127.0.0.1:" + FreePorts.take();
-        String member = "127.0.0.1:" + FreePorts.take() + ":" + FreePorts.take();
-        NodeProcess other = run.node(
+        String http = "127.0.0.1:" + FreePorts.allocate();
+        String member = "127.0.0.1:" + FreePorts.allocate() + ":" + FreePorts.allocate();
+        NodeProcess other = run.newNode(
                 "other",
                 List.of(
                         "--web.listen-address=" + http,
                         "--storage.path=" + run.directory("other"),
                         "--cluster.initial-members=other=" + member));
         other.start();
-        other.log().awaitSaying("is ready");
+        other.log().awaitMessage("is ready");
         List<String> nodes = List.of(
                 cluster.node("n1").address().http(),
                 cluster.node("n2").address().http(),
                 http);
         Gateway balancer =
                 Balancers.startHaProxy(run, "haproxy", nodes, "", List.of()).gateway();
-        Waiting.until("HAProxy passes requests on", balancer::isReady);
+        Await.until("HAProxy passes requests on", balancer::isReady);
 
         Cli.Result result = cluster.cli().run("doctor", "--http=" + balancer.url());
 
@@ -201,9 +201,9 @@ class DoctorTest {
     }
 
     @Test
-    void checksAPrometheusFileWithoutAReachableNode(TestRun run) throws Exception {
+    void checksScrapeConfigWithoutReachableNode(TestRun run) throws Exception {
         Path file = Files.writeString(
-                run.directory("prometheus").resolve("prometheus.yml"), SCRAPES.replace("honor_labels: true", ""));
+                run.directory("prometheus").resolve("prometheus.yml"), SCRAPE_CONFIG.replace("honor_labels: true", ""));
 
         Cli.Result result = Cli.of(run, List.of("127.0.0.1:9")).run("doctor", "--scrape-config=" + file);
 
@@ -220,9 +220,9 @@ class DoctorTest {
     /** Without this report, the operator would notice the invalid key only when the next startup fails. */
     @Tag("long")
     @Test
-    void reportsACertificateThatPreventsARestart(TestRun run) throws Exception {
+    void reportsInvalidTlsKeyThatWouldPreventRestart(TestRun run) throws Exception {
         Path directory = run.directory("web");
-        Certificates certificates = Certificates.make(directory, "web");
+        Certificates certificates = Certificates.create(directory, "web");
         Path config = Files.writeString(
                 directory.resolve("web.yml"), "tls_server_config: {cert_file: web.crt, key_file: web.key}\n");
         TestCluster cluster = run.cluster()
@@ -231,40 +231,40 @@ class DoctorTest {
                 .build();
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
-        node.log().awaitSaying("is ready");
+        node.log().awaitMessage("is ready");
         String url = "https://" + node.address().http();
         Cli cli = cluster.cli();
 
-        Cli.Result trusting = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca());
-        Cli.Result distrusting = cli.run("doctor", "--all", "--http=" + url);
+        Cli.Result withCa = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca());
+        Cli.Result withoutCa = cli.run("doctor", "--all", "--http=" + url);
         String tls = Files.readString(config);
-        Map<String, String> guards = Map.of(
+        Map<String, String> authConfigs = Map.of(
                 "needs a password",
                 tls + USERS,
                 "needs a client certificate",
                 tls.replace("}", ", client_auth_type: RequireAnyClientCert}") + USERS);
-        for (Map.Entry<String, String> guard : guards.entrySet()) {
-            Files.writeString(config, guard.getValue());
-            Waiting.untilAsserted(
-                    "a warning that the node " + guard.getKey(),
+        for (Map.Entry<String, String> authConfig : authConfigs.entrySet()) {
+            Files.writeString(config, authConfig.getValue());
+            Await.untilAsserted(
+                    "a warning that the node " + authConfig.getKey(),
                     () -> assertThat(cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca())
                                     .out())
-                            .containsPattern("http +warning .*" + guard.getKey())
+                            .containsPattern("http +warning .*" + authConfig.getKey())
                             .containsPattern("certificates +\\w+ +" + url + " +CN=web: "));
         }
         Files.writeString(certificates.key("web"), "damaged");
 
-        assertThat(trusting.out()).containsPattern("http +ok +" + url);
-        assertThat(distrusting.out())
+        assertThat(withCa.out()).containsPattern("http +ok +" + url);
+        assertThat(withoutCa.out())
                 .containsPattern("http +error +" + url)
                 .contains("--http-ca-file")
                 .containsPattern("certificates +\\w+ +" + url + " +CN=web: ");
-        Waiting.until(
-                "there is an alarm", () -> cli.require("alarm", "list").out().contains("BAD_CONFIG"));
+        Await.until(
+                "there is an alarm", () -> cli.runChecked("alarm", "list").out().contains("BAD_CONFIG"));
         assertThat(cli.run("doctor").out()).contains("BAD_CONFIG", "web.key");
     }
 
-    private static List<String> findings(JsonObject report) {
+    private static List<String> summarizeFindings(JsonObject report) {
         return StreamSupport.stream(report.getAsJsonArray("findings").spliterator(), false)
                 .map(JsonElement::getAsJsonObject)
                 .map(row -> row.get("result").getAsString() + " "

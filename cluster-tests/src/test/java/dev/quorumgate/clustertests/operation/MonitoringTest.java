@@ -12,7 +12,7 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
@@ -64,9 +64,9 @@ class MonitoringTest {
             List.of(ALERTS.resolveSibling("alerts.test.yml"), ALERTS.resolveSibling("alerts-daily.test.yml"));
 
     /** This constant and the next two are indexes of YAML examples in the monitoring guide. */
-    private static final int OPEN_JOBS = 0;
+    private static final int JOBS_WITHOUT_AUTH = 0;
 
-    private static final int JOBS_WITH_PASSWORD = 1;
+    private static final int JOBS_WITH_AUTH = 1;
     private static final int ACCESS_SECTION = 2;
 
     private static final String PASSWORD = "secret";
@@ -84,9 +84,9 @@ class MonitoringTest {
             """;
 
     /**
-     * The alerts expected for the faults that {@link Watched#start} and {@link Watched#assertAlertsAndPanels} inject.
+     * The alerts expected for the faults that {@link MonitoredCluster#start} and {@link MonitoredCluster#assertAlertsAndPanels} inject.
      */
-    private static final List<String> FAULTS = List.of(
+    private static final List<String> EXPECTED_ALERTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
             "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices, schedule_origin=learned}",
@@ -96,36 +96,36 @@ class MonitoringTest {
             "QuorumgateLimitReached{job=quorumgate, limit=max_groups, match={job=\"team\"}, rule=1}");
 
     @Test
-    void alertsFireWhenTheyShould() throws Exception {
-        succeeds("check", "rules", "--lint=all", ALERTS.toString());
+    void everyAlertHasPassingPromtoolTest() throws Exception {
+        assertPromtoolSucceeds("check", "rules", "--lint=all", ALERTS.toString());
         StringBuilder cases = new StringBuilder();
         for (Path file : CASES) {
-            succeeds("test", "rules", file.toString());
+            assertPromtoolSucceeds("test", "rules", file.toString());
             cases.append(Files.readString(file));
         }
 
-        assertThat(alerts().keySet())
+        assertThat(readAlertRules().keySet())
                 .allSatisfy(alert ->
                         assertThat(cases).contains("ALERTS{alertname=\"" + alert + "\", alertstate=\"firing\""));
     }
 
     @Test
-    void theGuidesConfigurationIsValid(TestRun run) throws Exception {
+    void documentedPrometheusConfigsAreValid(TestRun run) throws Exception {
         Path directory = run.directory("prometheus");
         Files.copy(ALERTS, directory.resolve("alerts.yml"));
 
-        for (int jobs : List.of(OPEN_JOBS, JOBS_WITH_PASSWORD)) {
-            succeeds(
+        for (int exampleIndex : List.of(JOBS_WITHOUT_AUTH, JOBS_WITH_AUTH)) {
+            assertPromtoolSucceeds(
                     "check",
                     "config",
-                    Files.writeString(directory.resolve("prometheus.yml"), example(jobs))
+                    Files.writeString(directory.resolve("prometheus.yml"), readYamlExample(exampleIndex))
                             .toString());
         }
     }
 
     @Test
-    void eachAlertHasADescriptionAndARunbook() throws IOException {
-        Map<String, String> alerts = alerts();
+    void everyAlertHasDescriptionAndRunbook() throws IOException {
+        Map<String, String> alerts = readAlertRules();
         assertThat(alerts).hasSizeGreaterThan(15).allSatisfy((alert, rule) -> {
             assertThat(rule).containsPattern("severity: (critical|warning|info|'.*warning.*')}");
             assertThat(rule).contains("summary: ", "description: ");
@@ -147,15 +147,15 @@ class MonitoringTest {
     }
 
     @Test
-    void grafanaReadsTheDashboard(TestRun run) throws Exception {
-        Dashboard dashboard = Dashboard.shipped();
+    void dashboardHasValidQueriesAndPanelDefinitions(TestRun run) throws Exception {
+        Dashboard dashboard = Dashboard.load();
         List<String> rules = new ArrayList<>(List.of("groups:", "  - name: dashboard", "    rules:"));
-        for (String expression : expressions(dashboard)) {
+        for (String expression : queryExpressions(dashboard)) {
             rules.add("      - record: dashboard:expression" + rules.size());
             rules.add("        expr: '" + expression.replace("'", "''") + "'");
         }
 
-        succeeds(
+        assertPromtoolSucceeds(
                 "check",
                 "rules",
                 Files.write(run.directory("dashboard").resolve("rules.yml"), rules)
@@ -176,7 +176,7 @@ class MonitoringTest {
                 .filteredOn(panel -> panel.toString().contains("${web:raw}/job?name="))
                 .extracting(panel -> panel.get("title").getAsString())
                 .containsExactly("Failing jobs", "Overdue jobs");
-        assertThat(rows(dashboard))
+        assertThat(rowTitles(dashboard))
                 .containsExactly(
                         "Overview",
                         "Pushes",
@@ -192,110 +192,110 @@ class MonitoringTest {
     @Tag("long")
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void alertsAndPanelsWorkWithoutAndWithAPassword(TestRun run) throws Exception {
-        Watched watched = Watched.start(run);
-        TestCluster cluster = watched.cluster();
-        Dashboard dashboard = Dashboard.shipped();
-        Prometheus open = watched.prometheus(OPEN_JOBS);
-        Waiting.until("no backup is reported", () -> open.firing().contains("QuorumgateNoBackup{job=quorumgate}"));
-        assertThat(dashboard.value(open, "Last backup age")).isEqualTo(-1);
+    void alertsAndPanelsWorkWithAndWithoutBasicAuth(TestRun run) throws Exception {
+        MonitoredCluster monitored = MonitoredCluster.start(run);
+        TestCluster cluster = monitored.cluster();
+        Dashboard dashboard = Dashboard.load();
+        Prometheus anonymous = monitored.startPrometheus(JOBS_WITHOUT_AUTH);
+        Await.until("no backup is reported", () -> anonymous.firingAlerts().contains("QuorumgateNoBackup{job=quorumgate}"));
+        assertThat(dashboard.queryValue(anonymous, "Last backup age")).isEqualTo(-1);
         Instant beforeBackup = Instant.now();
-        watched.cli()
-                .require(
+        monitored.cli()
+                .runChecked(
                         "backup",
                         "save",
                         run.directory("backups").resolve("all.qgb").toString(),
                         "--from=n2");
         // Prometheus may discover its targets seconds apart, and an increase needs an earlier sample.
-        Waiting.until(
+        Await.until(
                 "all nodes were scraped",
-                () -> open.query("quorumgate_groups_expired_total").size() == 3);
-        watched.assertAlertsAndPanels(open, "");
-        Waiting.until("the expiry is shown", () -> dashboard.value(open, "Expired groups") >= 1);
+                () -> anonymous.query("quorumgate_groups_expired_total").size() == 3);
+        monitored.assertAlertsAndPanels(anonymous, "");
+        Await.until("the expiry is shown", () -> dashboard.queryValue(anonymous, "Expired groups") >= 1);
 
-        Files.writeString(watched.webConfig(), USERS);
-        watched.assertCannotBeScraped(open);
-        assertThat(watched.doctor(OPEN_JOBS)).contains("the nodes require basic auth, and the job has no credentials");
+        Files.writeString(monitored.webConfig(), USERS);
+        monitored.assertCannotBeScraped(anonymous);
+        assertThat(monitored.runDoctor(JOBS_WITHOUT_AUTH)).contains("the nodes require basic auth, and the job has no credentials");
 
-        watched.cli().applyRules(RULES + "access:\n" + OTHER_PERMISSIONS);
+        monitored.cli().applyRules(RULES + "access:\n" + OTHER_PERMISSIONS);
         cluster.node("n2").kill();
         cluster.node("n2").start();
         cluster.awaitAllReady();
-        Prometheus secured = watched.prometheus(JOBS_WITH_PASSWORD);
-        watched.assertCannotBeScraped(secured);
-        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("lacks the permission", "scrapes get 403");
+        Prometheus secured = monitored.startPrometheus(JOBS_WITH_AUTH);
+        monitored.assertCannotBeScraped(secured);
+        assertThat(monitored.runDoctor(JOBS_WITH_AUTH)).contains("lacks the permission", "scrapes get 403");
 
-        watched.cli().applyRules(RULES + example(ACCESS_SECTION) + OTHER_PERMISSIONS);
-        assertThat(watched.doctor(JOBS_WITH_PASSWORD)).contains("no common error found");
-        watched.assertAlertsAndPanels(secured, PASSWORD);
-        assertThat(dashboard.value(secured, "Last backup age"))
+        monitored.cli().applyRules(RULES + readYamlExample(ACCESS_SECTION) + OTHER_PERMISSIONS);
+        assertThat(monitored.runDoctor(JOBS_WITH_AUTH)).contains("no common error found");
+        monitored.assertAlertsAndPanels(secured, PASSWORD);
+        assertThat(dashboard.queryValue(secured, "Last backup age"))
                 .as("after a restart of the node that sent it")
                 .isBetween(1.0, Duration.between(beforeBackup, Instant.now()).toSeconds() + 1.0);
 
-        watched.assertALostMajorityIsShown(secured);
-        assertThat(usedMetrics())
+        monitored.assertQuorumLossIsReported(secured);
+        assertThat(referencedMetricNames())
                 .hasSizeGreaterThan(30)
-                .allSatisfy(name -> assertThat(secured.history(name)).as(name).isNotEmpty());
+                .allSatisfy(name -> assertThat(secured.queryHistory(name)).as(name).isNotEmpty());
     }
 
     /**
      * A cluster that exposes every metric, because it has certificates, an overdue job, limits, a snapshot, and low
      * disk space on n3.
      */
-    private record Watched(TestRun run, TestCluster cluster, Cli cli, Path webConfig) {
+    private record MonitoredCluster(TestRun run, TestCluster cluster, Cli cli, Path webConfig) {
         private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-        static Watched start(TestRun run) throws Exception {
-            Certificates certificates = Certificates.make(run.directory("tls"), "n1", "n2", "n3", "operator");
+        static MonitoredCluster start(TestRun run) throws Exception {
+            Certificates certificates = Certificates.create(run.directory("tls"), "n1", "n2", "n3", "operator");
             Path webConfig = Files.writeString(run.directory("web").resolve("web.yml"), "basic_auth_users: {}\n");
             TestCluster.Builder builder = run.cluster()
                     .flags(
                             "--raft.snapshot-entries=10",
                             "--limit.groups=100",
-                            TestCluster.NO_ELECTION,
+                            TestCluster.LONG_ELECTION_TIMEOUT,
                             "--web.config.file=" + webConfig);
             for (String name : List.of("n1", "n2", "n3")) {
-                builder.flagsOf(
+                builder.nodeFlags(
                         name,
                         "--cluster.tls-cert-file=" + certificates.certificate(name),
                         "--cluster.tls-key-file=" + certificates.key(name),
                         "--cluster.tls-ca-file=" + certificates.ca());
             }
             long free = Files.getFileStore(run.directory("tls")).getUsableSpace();
-            builder.flagsOf("n3", "--storage.reserve=" + 2 * free);
+            builder.nodeFlags("n3", "--storage.reserve=" + 2 * free);
             TestCluster cluster = SampleJobs.start(run, builder, 0);
             Cli cli = cluster.cli()
-                    .with(
+                    .withEnv(
                             "QUORUMGATE_TLS_CERT_FILE",
                             certificates.certificate("operator").toString())
-                    .with(
+                    .withEnv(
                             "QUORUMGATE_TLS_KEY_FILE",
                             certificates.key("operator").toString())
-                    .with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString());
+                    .withEnv("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString());
             cli.applyRules(RULES);
-            return new Watched(run, cluster, cli, webConfig);
+            return new MonitoredCluster(run, cluster, cli, webConfig);
         }
 
         /**
          * Starts Prometheus with a scrape configuration from the monitoring guide. Node n1 stands in for the load
          * balancer.
          */
-        Prometheus prometheus(int jobs) throws Exception {
-            String name = "prometheus-" + jobs;
+        Prometheus startPrometheus(int exampleIndex) throws Exception {
+            String name = "prometheus-" + exampleIndex;
             Path directory = run.directory(name);
             Files.writeString(
                     directory.resolve("alerts.yml"),
-                    AlertRules.shipped()
-                            .with("for: 26h", "for: 1m")
-                            .with("> 26 * 3600", "> 1")
-                            .with("+ 2 * 3600", "+ 1")
+                    AlertRules.load()
+                            .withReplacement("for: 26h", "for: 1m")
+                            .withReplacement("> 26 * 3600", "> 1")
+                            .withReplacement("+ 2 * 3600", "+ 1")
                             // Disable two alerts that a busy test machine can trigger.
-                            .with("sync_p99_seconds > 0.1", "sync_p99_seconds > 100")
-                            .with("[15m:]) > 4", "[15m:]) > 100")
-                            .fasterBy(30)
+                            .withReplacement("sync_p99_seconds > 0.1", "sync_p99_seconds > 100")
+                            .withReplacement("[15m:]) > 4", "[15m:]) > 100")
+                            .withSpeedup(30)
                             .text());
             Path password = Files.writeString(directory.resolve("password"), PASSWORD + "\n");
-            String text = example(jobs)
+            String text = readYamlExample(exampleIndex)
                     .replace("/etc/prometheus/quorumgate.password", password.toString())
                     .replace("balancer:9091", cluster.node("n1").address().http());
             for (int i = 1; i <= 3; i++) {
@@ -305,12 +305,12 @@ class MonitoringTest {
             Path configuration = Files.writeString(
                     directory.resolve("prometheus.yml"),
                     "global: {scrape_interval: 2s, evaluation_interval: 1s}\n" + text);
-            return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+            return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
         }
 
         /** Runs {@code doctor} on the configuration of a previously started Prometheus, and returns the JSON report. */
-        String doctor(int jobs) throws Exception {
-            Path file = run.directory("prometheus-" + jobs).resolve("prometheus.yml");
+        String runDoctor(int exampleIndex) throws Exception {
+            Path file = run.directory("prometheus-" + exampleIndex).resolve("prometheus.yml");
             return cli.run("doctor", "--scrape-config=" + file, "--output=json").out();
         }
 
@@ -320,26 +320,26 @@ class MonitoringTest {
          * @param password the basic auth password, or empty to send no credentials
          */
         void assertAlertsAndPanels(Prometheus prometheus, String password) throws Exception {
-            Dashboard dashboard = Dashboard.shipped();
-            prometheus.awaitGoodScrapes();
+            Dashboard dashboard = Dashboard.load();
+            prometheus.awaitAllTargetsUp();
             assertThat(push("/job/short", password)).isEqualTo(200);
-            Waiting.untilAsserted("these alerts and no others, and a number in each panel", () -> {
+            Await.untilAsserted("these alerts and no others, and a number in each panel", () -> {
                 assertThat(push("/job/team/instance/first", password)).isEqualTo(200);
                 assertThat(push("/job/team/instance/second", password)).isEqualTo(429);
-                assertThat(prometheus.firing()).containsExactlyInAnyOrderElementsOf(FAULTS);
-                assertThat(dashboard.emptyPanels(prometheus)).isEmpty();
+                assertThat(prometheus.firingAlerts()).containsExactlyInAnyOrderElementsOf(EXPECTED_ALERTS);
+                assertThat(dashboard.findEmptyPanels(prometheus)).isEmpty();
             });
-            Waiting.untilAsserted("the numbers of the web pages", () -> {
+            Await.untilAsserted("the numbers of the web pages", () -> {
                 // SampleJobs has 4 groups with 6 series, and the job "team" adds one of each.
-                assertThat(dashboard.value(prometheus, "Groups")).isEqualTo(5);
-                assertThat(dashboard.value(prometheus, "Series")).isEqualTo(7);
-                assertThat(dashboard.values(prometheus, "Limit usage", "limit"))
+                assertThat(dashboard.queryValue(prometheus, "Groups")).isEqualTo(5);
+                assertThat(dashboard.queryValue(prometheus, "Series")).isEqualTo(7);
+                assertThat(dashboard.queryValuesByLabel(prometheus, "Limit usage", "limit"))
                         .isEqualTo(Map.of("max_groups", 1.0, "--limit.groups", 0.05));
-                assertThat(dashboard.values(prometheus, "Overdue jobs", "pushed_job"))
+                assertThat(dashboard.queryValuesByLabel(prometheus, "Overdue jobs", "pushed_job"))
                         .containsOnlyKeys("invoices");
-                assertThat(dashboard.values(prometheus, "Failing jobs", "pushed_job"))
+                assertThat(dashboard.queryValuesByLabel(prometheus, "Failing jobs", "pushed_job"))
                         .containsOnlyKeys("team");
-                assertThat(dashboard.value(prometheus, "Jobs failing")).isEqualTo(1);
+                assertThat(dashboard.queryValue(prometheus, "Jobs failing")).isEqualTo(1);
                 Map.of(
                                 "Has leader",
                                 1,
@@ -355,58 +355,58 @@ class MonitoringTest {
                                 1,
                                 "Highest limit usage",
                                 1)
-                        .forEach((title, number) -> assertThat(dashboard.value(prometheus, title))
+                        .forEach((title, number) -> assertThat(dashboard.queryValue(prometheus, title))
                                 .as(title)
                                 .isEqualTo((double) number));
             });
             assertThat(prometheus.unhealthyRules()).isEmpty();
-            assertRunbooksOpen(prometheus, password);
+            assertRunbookLinksWork(prometheus, password);
         }
 
         void assertCannotBeScraped(Prometheus prometheus) throws Exception {
-            long begun = System.currentTimeMillis();
-            Dashboard dashboard = Dashboard.shipped();
-            Waiting.untilAsserted("no target can be scraped", () -> {
-                assertThat(prometheus.firing()).contains("QuorumgateCannotBeScraped{job=quorumgate}");
-                assertThat(dashboard.value(prometheus, "Targets down")).isEqualTo(4);
+            long startMillis = System.currentTimeMillis();
+            Dashboard dashboard = Dashboard.load();
+            Await.untilAsserted("no target can be scraped", () -> {
+                assertThat(prometheus.firingAlerts()).contains("QuorumgateCannotBeScraped{job=quorumgate}");
+                assertThat(dashboard.queryValue(prometheus, "Targets down")).isEqualTo(4);
             });
-            prometheus.awaitTime(Duration.ofSeconds(2));
-            assertThat(prometheus.firedSince(begun)).noneMatch(alert -> alert.startsWith("QuorumgateNoLeader"));
-            assertThat(dashboard.value(prometheus, "Nodes scraped")).isZero();
-            assertThat(dashboard.value(prometheus, "Alarms"))
+            prometheus.awaitScrapingFor(Duration.ofSeconds(2));
+            assertThat(prometheus.alertsFiredSince(startMillis)).noneMatch(alert -> alert.startsWith("QuorumgateNoLeader"));
+            assertThat(dashboard.queryValue(prometheus, "Nodes scraped")).isZero();
+            assertThat(dashboard.queryValue(prometheus, "Alarms"))
                     .as("unknown, not 0")
                     .isNaN();
-            assertRunbooksOpen(prometheus, PASSWORD);
+            assertRunbookLinksWork(prometheus, PASSWORD);
         }
 
-        void assertALostMajorityIsShown(Prometheus prometheus) throws Exception {
-            Dashboard dashboard = Dashboard.shipped();
+        void assertQuorumLossIsReported(Prometheus prometheus) throws Exception {
+            Dashboard dashboard = Dashboard.load();
             cluster.node("n2").kill();
             cluster.node("n3").kill();
-            Waiting.until(
-                    "no leader is reported", () -> prometheus.firing().contains("QuorumgateNoLeader{job=quorumgate}"));
+            Await.until(
+                    "no leader is reported", () -> prometheus.firingAlerts().contains("QuorumgateNoLeader{job=quorumgate}"));
             assertThat(push("/job/lost", PASSWORD)).isEqualTo(503);
-            Waiting.untilAsserted("the panels on the majority", () -> {
-                assertThat(dashboard.value(prometheus, "Pushes lost")).isEqualTo(1);
-                assertThat(dashboard.value(prometheus, "Has leader")).isZero();
-                assertThat(dashboard.value(prometheus, "Failure tolerance")).isEqualTo(-1);
-                assertThat(dashboard.values(prometheus, "Replication lag", "member"))
+            Await.untilAsserted("the panels on the majority", () -> {
+                assertThat(dashboard.queryValue(prometheus, "Pushes lost")).isEqualTo(1);
+                assertThat(dashboard.queryValue(prometheus, "Has leader")).isZero();
+                assertThat(dashboard.queryValue(prometheus, "Failure tolerance")).isEqualTo(-1);
+                assertThat(dashboard.queryValuesByLabel(prometheus, "Replication lag", "member"))
                         .isEqualTo(Map.of("n1", 0.0));
-                assertThat(dashboard.values(prometheus, "Time since last contact", "member"))
+                assertThat(dashboard.queryValuesByLabel(prometheus, "Time since last contact", "member"))
                         .containsOnlyKeys("n2", "n3")
                         .allSatisfy((member, seconds) -> assertThat(seconds).isPositive());
-                assertThat(dashboard.value(prometheus, "Last backup age"))
+                assertThat(dashboard.queryValue(prometheus, "Last backup age"))
                         .as("although its node is down")
                         .isPositive();
                 // That panel needs a scrape of the pushed metrics.
-                assertThat(dashboard.emptyPanels(prometheus)).containsExactly("Least recently pushed groups");
+                assertThat(dashboard.findEmptyPanels(prometheus)).containsExactly("Least recently pushed groups");
             });
-            assertThat(prometheus.firing()).noneMatch(alert -> alert.startsWith("QuorumgateCannotBeScraped"));
-            assertRunbooksOpen(prometheus, PASSWORD);
+            assertThat(prometheus.firingAlerts()).noneMatch(alert -> alert.startsWith("QuorumgateCannotBeScraped"));
+            assertRunbookLinksWork(prometheus, PASSWORD);
         }
 
-        private static void assertRunbooksOpen(Prometheus prometheus, String password) throws Exception {
-            Map<String, String> runbooks = prometheus.runbooks();
+        private static void assertRunbookLinksWork(Prometheus prometheus, String password) throws Exception {
+            Map<String, String> runbooks = prometheus.runbookUrls();
             assertThat(runbooks).isNotEmpty();
             for (Map.Entry<String, String> runbook : runbooks.entrySet()) {
                 HttpResponse<String> page =
@@ -436,7 +436,7 @@ class MonitoringTest {
         }
     }
 
-    private static String example(int position) throws IOException {
+    private static String readYamlExample(int position) throws IOException {
         return Pattern.compile("(?s)```yaml\\n(.*?)```")
                 .matcher(Files.readString(DOCS.resolve("operating/monitoring.md")))
                 .results()
@@ -445,10 +445,10 @@ class MonitoringTest {
                 .get(position);
     }
 
-    private static Set<String> usedMetrics() throws IOException {
+    private static Set<String> referencedMetricNames() throws IOException {
         Set<String> names = new TreeSet<>();
-        EXPRESSION.matcher(Files.readString(ALERTS)).results().forEach(rule -> names.addAll(metrics(rule.group(1))));
-        expressions(Dashboard.shipped()).forEach(expression -> names.addAll(metrics(expression)));
+        EXPRESSION.matcher(Files.readString(ALERTS)).results().forEach(rule -> names.addAll(extractMetricNames(rule.group(1))));
+        queryExpressions(Dashboard.load()).forEach(expression -> names.addAll(extractMetricNames(expression)));
         return names;
     }
 
@@ -456,7 +456,7 @@ class MonitoringTest {
      * Returns the metric names in a PromQL expression: all words except strings, matchers, label lists, functions and
      * keywords.
      */
-    private static Set<String> metrics(String expression) {
+    private static Set<String> extractMetricNames(String expression) {
         String bare = expression
                 .replaceAll("\"[^\"]*\"", "")
                 .replaceAll("\\{[^}]*}|\\[[^\\]]*]", "")
@@ -469,26 +469,26 @@ class MonitoringTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Map<String, String> alerts() throws IOException {
+    private static Map<String, String> readAlertRules() throws IOException {
         Map<String, String> alerts = new TreeMap<>();
         ALERT.matcher(Files.readString(ALERTS)).results().forEach(rule -> alerts.put(rule.group(1), rule.group(2)));
         return alerts;
     }
 
-    private static List<String> rows(Dashboard dashboard) {
+    private static List<String> rowTitles(Dashboard dashboard) {
         return dashboard.panels().stream()
                 .filter(panel -> panel.get("type").getAsString().equals("row"))
                 .map(panel -> panel.get("title").getAsString())
                 .toList();
     }
 
-    private static List<String> expressions(Dashboard dashboard) {
+    private static List<String> queryExpressions(Dashboard dashboard) {
         return dashboard.queries().values().stream().flatMap(List::stream).toList();
     }
 
-    private static void succeeds(String... arguments) throws IOException, InterruptedException {
+    private static void assertPromtoolSucceeds(String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(List.of(ClientTools.peer("promtool").toString()));
+                new ArrayList<>(List.of(ClientTools.fetchProgram("promtool").toString()));
         command.addAll(List.of(arguments));
         Shell.Result result = Shell.run(command);
         assertThat(result.exitCode()).as(result.output()).isZero();

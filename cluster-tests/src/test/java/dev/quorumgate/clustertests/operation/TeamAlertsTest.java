@@ -15,7 +15,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
@@ -48,32 +48,32 @@ class TeamAlertsTest {
             """;
 
     /** Maps each received notification (receiver, summary and description) to its job page URL. */
-    private final Map<String, String> messages = new ConcurrentHashMap<>();
+    private final Map<String, String> notifications = new ConcurrentHashMap<>();
 
     @Test
-    void eachTeamGetsItsOwnMessages(TestRun run) throws Exception {
-        assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+    void routesJobAlertsToOwningTeam(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
         TestCluster cluster = SampleJobs.start(run, run.cluster(), 0); // "invoices" is overdue by its learned interval
         cluster.cli().applyRules(RULES);
         String alertmanager = startAlertmanager(run, startWebhook(run));
         startPrometheus(run, cluster, alertmanager);
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "the guess is discarded",
                 () -> assertThat(curl("http://" + alertmanager + "/api/v2/alerts?filter=pushed_job%3Dinvoices"))
                         .contains("\"receivers\":[{\"name\":\"discard\"}]"));
         String ping = cluster.followers().get(0).gateway().url() + "/ping/job/";
 
         curl(ping + "dump/team/payments/instance/db-1/113");
-        Waiting.until("two messages have arrived", () -> messages.size() >= 2);
-        cluster.cli().require("leader", "transfer", cluster.followers().get(0).name());
+        Await.until("two messages have arrived", () -> notifications.size() >= 2);
+        cluster.cli().runChecked("leader", "transfer", cluster.followers().get(0).name());
         curl(ping + "dump/team/payments/instance/db-2/KILL");
         curl(ping + "dump/team/search/instance/db-3/114");
         curl(ping + "dump/team/search/instance/db-4/0");
         curl(ping + "billing/team/payments?expected_every=1s&grace=1s");
 
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "each team has its messages",
-                () -> assertThat(messages)
+                () -> assertThat(notifications)
                         .containsOnlyKeys(
                                 "/payments The job dump is failing on db-1. exit code 113 on {instance=\"db-1\",team=\"payments\"}",
                                 "/payments The job dump is failing on db-2. exit code 137 on {instance=\"db-2\",team=\"payments\"}",
@@ -82,12 +82,12 @@ class TeamAlertsTest {
                                 "/search The job index is overdue. a run was due at TIME"));
 
         cluster.cli().applyRules(RULES.replace("team: payments", "team: payments, severity: warning"));
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "a rule has raised the severity of the guess",
-                () -> assertThat(messages.keySet())
+                () -> assertThat(notifications.keySet())
                         .anyMatch(message -> message.startsWith(
                                 "/payments The job invoices is overdue on batch-01, based on its learned interval.")));
-        for (Map.Entry<String, String> message : messages.entrySet()) {
+        for (Map.Entry<String, String> message : notifications.entrySet()) {
             String job = message.getKey().split(" ", -1)[3];
             assertThat(message.getValue()).endsWith("/job?name=" + job);
             assertThat(curl(message.getValue())).containsPattern("(?s)<h1.*" + job + ".*</h1>");
@@ -95,21 +95,21 @@ class TeamAlertsTest {
 
         String silence =
                 Files.readString(Build.root().resolve("docs/alerts.md")).replaceFirst("(?s).*`(amtool [^`]+)`.*", "$1");
-        Shell.require(List.of("sh", "-c", silence.replace("alertmanager:9093", alertmanager)));
+        Shell.runChecked(List.of("sh", "-c", silence.replace("alertmanager:9093", alertmanager)));
         assertThat(curl("http://" + alertmanager + "/api/v2/alerts?silenced=false&filter=pushed_job%3Ddump"))
                 .contains("db-2", "db-3")
                 .doesNotContain("db-1");
     }
 
     @Test
-    void eachFirstRecipeNotifiesAfterAFailureAndAfterAMissedRun(TestRun run) throws Exception {
-        assumeTrue(Shell.has("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+    void quickStartPingExamplesAlertOnFailedAndMissedRuns(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
         Map<String, String> sources = Map.of(
                 "readme", Files.readString(Build.root().resolve("README.md")),
-                "guide", Guide.block("jobs.md", "Report a run with curl", "crontab"),
+                "guide", Guide.readCodeBlock("jobs.md", "Report a run with curl", "crontab"),
                 "page", gateway.get("/").text().replace("&#34;", "\""));
         List<String> expected = new ArrayList<>();
 
@@ -118,8 +118,8 @@ class TeamAlertsTest {
             String ping = source.getValue()
                     .replaceFirst("(?s).*?(code=\\$\\?; curl.*?) \\|\\| true.*", "$1")
                     .replaceFirst("http://[^/]+", gateway.url());
-            Shell.require(List.of("sh", "-c", "false; " + ping.replace("backup", job + "-fails")));
-            Shell.require(List.of(
+            Shell.runChecked(List.of("sh", "-c", "false; " + ping.replace("backup", job + "-fails")));
+            Shell.runChecked(List.of(
                     "sh",
                     "-c",
                     "true; " + ping.replace("backup", job + "-stops").replace("=1d", "=1s&grace=1s")));
@@ -127,12 +127,12 @@ class TeamAlertsTest {
             expected.add("/operators The job " + job + "-stops is overdue. a run was due at TIME");
         }
 
-        Waiting.untilAsserted(
-                "the operators are notified", () -> assertThat(messages).containsOnlyKeys(expected));
+        Await.untilAsserted(
+                "the operators are notified", () -> assertThat(notifications).containsOnlyKeys(expected));
     }
 
     @Test
-    void aTeamWithItsOwnPrometheusNeedsOnlyThreeRules(TestRun run) throws Exception {
+    void teamPrometheusAlertsOnTeamJobsWithThreeDocumentedRules(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.node("n1").gateway();
         for (String ping : List.of(
@@ -143,7 +143,7 @@ class TeamAlertsTest {
         String advice = Files.readString(Build.root().resolve("docs/alerts.md"))
                 .split("Copy three rules", 2)[1]
                 .split("\n", 2)[0];
-        Map<String, List<Map<String, List<Map<String, Object>>>>> alerts = new Yaml().load(fastAlerts());
+        Map<String, List<Map<String, List<Map<String, Object>>>>> alerts = new Yaml().load(alertRulesWithShortDelays());
         alerts.getOrDefault("groups", List.of())
                 .forEach(group -> group.getOrDefault("rules", List.of())
                         .removeIf(
@@ -158,28 +158,28 @@ class TeamAlertsTest {
                         cluster.node("n1").address().http()));
 
         Prometheus prometheus = Prometheus.start(
-                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
 
-        Waiting.untilAsserted(
+        Await.untilAsserted(
                 "only the team's own alerts fire",
                 () -> assertThat(prometheus.query("ALERTS{alertstate='firing'}"))
                         .extracting(alert -> alert.labels().get("alertname") + " "
                                 + alert.labels().get("pushed_job"))
                         .containsExactlyInAnyOrder("QuorumgateJobFailing dump", "QuorumgateJobOverdue billing"));
-        assertThat(prometheus.runbooks().values())
+        assertThat(prometheus.runbookUrls().values())
                 .hasSize(2)
                 .allSatisfy(url -> assertThat(curl(url)).contains("Mitigation"));
     }
 
-    private static String fastAlerts() throws IOException {
-        return AlertRules.shipped()
-                .with("for: 1m", "for: 2s")
-                .with("> 300 unless", "> 1 unless")
+    private static String alertRulesWithShortDelays() throws IOException {
+        return AlertRules.load()
+                .withReplacement("for: 1m", "for: 2s")
+                .withReplacement("> 300 unless", "> 1 unless")
                 .text();
     }
 
     private static String curl(String url) throws Exception {
-        return Shell.require(List.of("curl", "-fsS", "--retry", "3", url));
+        return Shell.runChecked(List.of("curl", "-fsS", "--retry", "3", url));
     }
 
     private String startWebhook(TestRun run) throws IOException {
@@ -188,37 +188,37 @@ class TeamAlertsTest {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             for (JsonElement alert :
                     JsonParser.parseString(body).getAsJsonObject().getAsJsonArray("alerts")) {
-                JsonObject texts = alert.getAsJsonObject().getAsJsonObject("annotations");
-                if (texts.has("job_url")) {
-                    messages.put(
+                JsonObject annotations = alert.getAsJsonObject().getAsJsonObject("annotations");
+                if (annotations.has("job_url")) {
+                    notifications.put(
                             exchange.getRequestURI() + " "
-                                    + texts.get("summary").getAsString() + " "
-                                    + texts.get("description").getAsString().replaceFirst("\\S+T\\S+Z", "TIME"),
-                            texts.get("job_url").getAsString());
+                                    + annotations.get("summary").getAsString() + " "
+                                    + annotations.get("description").getAsString().replaceFirst("\\S+T\\S+Z", "TIME"),
+                            annotations.get("job_url").getAsString());
                 }
             }
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
         server.start();
-        run.atEnd(() -> server.stop(0));
+        run.addCleanup(() -> server.stop(0));
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** Returns the first YAML block after a heading in {@code docs/alerts.md}. */
-    private static String example(String heading) throws IOException {
+    private static String readYamlExample(String heading) throws IOException {
         return Files.readString(Build.root().resolve("docs/alerts.md"))
                 .split("# " + heading + "\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
     }
 
     private static String startAlertmanager(TestRun run, String webhook) throws Exception {
-        String route = example("Route the alerts")
+        String route = readYamlExample("Route the alerts")
                 .replace("https://chat.example.org", webhook)
                 .replace("route:\n", "route:\n  group_wait: 1s\n");
         Path directory = run.directory("alertmanager");
-        String address = "127.0.0.1:" + FreePorts.take();
-        run.process(
+        String address = "127.0.0.1:" + FreePorts.allocate();
+        run.newProcess(
                         "alertmanager",
                         List.of(
                                 "prometheus-alertmanager",
@@ -227,13 +227,13 @@ class TeamAlertsTest {
                                 "--cluster.listen-address=",
                                 "--web.listen-address=" + address))
                 .start();
-        Waiting.until("Alertmanager is ready", new Gateway(URI.create("http://" + address))::isReady);
+        Await.until("Alertmanager is ready", new Gateway(URI.create("http://" + address))::isReady);
         return address;
     }
 
     private static void startPrometheus(TestRun run, TestCluster cluster, String alertmanager) throws Exception {
         Path directory = run.directory("prometheus");
-        Files.writeString(directory.resolve("alerts.yml"), fastAlerts());
+        Files.writeString(directory.resolve("alerts.yml"), alertRulesWithShortDelays());
         Path configuration = Files.writeString(directory.resolve("prometheus.yml"), """
     global: {scrape_interval: 2s, evaluation_interval: 2s}
     rule_files: [alerts.yml]
@@ -241,8 +241,8 @@ class TeamAlertsTest {
     scrape_configs:
       - {job_name: quorumgate, honor_labels: true, params: {'collect[]': [node]}, static_configs: [{targets: %s}]}
     """.formatted(
-                        example("Set up Prometheus").replace("alertmanager:9093", alertmanager),
-                        cluster.all().stream()
+                        readYamlExample("Set up Prometheus").replace("alertmanager:9093", alertmanager),
+                        cluster.allNodes().stream()
                                 .map(node -> "'" + node.gateway().url().replace("http://", "") + "'")
                                 .toList()));
         Prometheus.start(
@@ -250,7 +250,7 @@ class TeamAlertsTest {
                 "prometheus",
                 List.of(),
                 configuration,
-                "127.0.0.1:" + FreePorts.take(),
+                "127.0.0.1:" + FreePorts.allocate(),
                 List.of("--rules.alert.resend-delay=2s"));
     }
 }

@@ -8,7 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -33,7 +33,7 @@ public class TlsClusterTest {
     private static final int CANNOT_START = 1;
     private static final int REMOVED = 12;
     /** A CLI timeout that is long enough for the slowest test machine to connect. */
-    private static final String PATIENT = "--timeout=60s";
+    private static final String LONG_TIMEOUT = "--timeout=60s";
 
     private static final int USAGE = 2;
     private static final int UNREACHABLE = 4;
@@ -43,157 +43,157 @@ public class TlsClusterTest {
 
     @Test
     @Tag("long")
-    void replacesCertificatesAndAuthoritiesUnderLoad(TestRun run) throws Exception {
-        Certificates old = Certificates.make(run.directory("old"), "n1", "n2", "n3", "olga");
-        Certificates next = Certificates.make(run.directory("next"), "n1", "n2", "n3", "olga");
+    void rotatesCertificatesAndCasUnderLoad(TestRun run) throws Exception {
+        Certificates old = Certificates.create(run.directory("old"), "n1", "n2", "n3", "olga");
+        Certificates next = Certificates.create(run.directory("next"), "n1", "n2", "n3", "olga");
         TestCluster.Builder builder = run.cluster().flags("--shutdown.delay=1s");
         for (String name : NAMES) {
-            give(run, name, old);
-            Files.copy(old.ca(), file(run, name, "ca.crt"));
-            builder.flagsOf(name, flagsOfPort(run, name, "cluster", "node"));
+            installCertificates(run, name, old);
+            Files.copy(old.ca(), tlsFile(run, name, "ca.crt"));
+            builder.nodeFlags(name, tlsFlagsForPort(run, name, "cluster", "node"));
         }
         TestCluster cluster = builder.start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(LoadBalancer.checking(run, cluster.all()).gateway());
-        load.awaitMore(PUSHES);
-        operator(cluster, old, "olga").require("status", PATIENT);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
+        load.awaitMorePushes(PUSHES);
+        operatorCli(cluster, old, "olga").runChecked("status", LONG_TIMEOUT);
 
-        String both = Files.readString(old.ca()) + Files.readString(next.ca());
-        for (ClusterNode node : cluster.all()) {
-            Files.writeString(file(run, node.name(), "ca.crt"), both);
+        String caBundle = Files.readString(old.ca()) + Files.readString(next.ca());
+        for (ClusterNode node : cluster.allNodes()) {
+            Files.writeString(tlsFile(run, node.name(), "ca.crt"), caBundle);
             awaitReloads(node, 1);
         }
-        load.awaitMore(PUSHES);
-        for (ClusterNode node : cluster.all()) {
-            give(run, node.name(), next);
+        load.awaitMorePushes(PUSHES);
+        for (ClusterNode node : cluster.allNodes()) {
+            installCertificates(run, node.name(), next);
             awaitReloads(node, 2);
         }
         restart(cluster.node("n3"));
-        load.awaitMore(PUSHES);
-        for (ClusterNode node : cluster.all()) {
-            Files.copy(next.ca(), file(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
+        load.awaitMorePushes(PUSHES);
+        for (ClusterNode node : cluster.allNodes()) {
+            Files.copy(next.ca(), tlsFile(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
             awaitReloads(node, 3);
         }
         // After these restarts, every pair of nodes has reconnected.
         restart(cluster.node("n1"));
         restart(cluster.node("n2"));
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
 
-        operator(cluster, next, "olga").require("status", PATIENT);
-        assertThat(operator(cluster, old, "olga").run("status", PATIENT).exitCode())
+        operatorCli(cluster, next, "olga").runChecked("status", LONG_TIMEOUT);
+        assertThat(operatorCli(cluster, old, "olga").run("status", LONG_TIMEOUT).exitCode())
                 .isEqualTo(AUTHENTICATION);
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void refusesBadCertificatesAndBothLogsSayWhy(TestRun run) throws Exception {
-        Certificates members = Certificates.make(run.directory("members"), "n1", "n2", "n3", "n4");
-        Certificates operators = Certificates.make(run.directory("operators"), "n1", "n2", "n3", "n4", "olga");
-        operators.add(-1, "expired");
-        Certificates strange = Certificates.make(run.directory("strange"), "n2", "olga");
-        TestCluster cluster = secured(run, members, operators);
-        Cli olga = operator(cluster, operators, "olga");
+    void rejectsInvalidCertificatesAndReportsReasonOnBothSides(TestRun run) throws Exception {
+        Certificates members = Certificates.create(run.directory("members"), "n1", "n2", "n3", "n4");
+        Certificates operators = Certificates.create(run.directory("operators"), "n1", "n2", "n3", "n4", "olga");
+        operators.issue(-1, "expired");
+        Certificates untrusted = Certificates.create(run.directory("strange"), "n2", "olga");
+        TestCluster cluster = startTlsCluster(run, members, operators);
+        Cli olga = operatorCli(cluster, operators, "olga");
 
-        assertNodesWorkForOperators(cluster, olga);
-        assertOperatorsNeedACertificate(cluster, operators, strange);
+        assertAdminCommandsSucceed(cluster, olga);
+        assertOperatorsNeedCertificate(cluster, operators, untrusted);
         assertNodesJoin(run, cluster, olga, members, operators);
-        assertMembersNeedACertificate(run, cluster, members, strange);
+        assertMembersNeedCertificate(run, cluster, members, untrusted);
     }
 
     /**
      * Asserts that CLI commands that involve other nodes succeed over TLS, and that the nodes' mutual port checks are
      * not logged as rejected connections.
      */
-    private static void assertNodesWorkForOperators(TestCluster cluster, Cli olga) throws Exception {
+    private static void assertAdminCommandsSucceed(TestCluster cluster, Cli olga) throws Exception {
         ClusterNode follower = cluster.followers().get(0);
-        Cli anyNode = olga.with("QUORUMGATE_ENDPOINTS", follower.address().admin());
+        Cli anyNode = olga.withEnv("QUORUMGATE_ENDPOINTS", follower.address().admin());
 
-        assertThat(anyNode.run("doctor", PATIENT).out()).doesNotContain("no answer", "no response", "no connection");
-        assertThat(anyNode.require("verify", PATIENT).out()).contains("equal", "yes");
-        anyNode.require("snapshot", "create", PATIENT);
-        anyNode.require("leader", "transfer", follower.name(), PATIENT);
+        assertThat(anyNode.run("doctor", LONG_TIMEOUT).out()).doesNotContain("no answer", "no response", "no connection");
+        assertThat(anyNode.runChecked("verify", LONG_TIMEOUT).out()).contains("equal", "yes");
+        anyNode.runChecked("snapshot", "create", LONG_TIMEOUT);
+        anyNode.runChecked("leader", "transfer", follower.name(), LONG_TIMEOUT);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.log().lines()).noneMatch(line -> line.contains("rejected a connection"));
         }
     }
 
-    private static void assertOperatorsNeedACertificate(
-            TestCluster cluster, Certificates operators, Certificates strange) throws Exception {
-        Cli nobody = cluster.cli();
-        Cli anonymous = nobody.with("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
-        Cli stranger = anonymous
-                .with("QUORUMGATE_TLS_CERT_FILE", strange.certificate("olga").toString())
-                .with("QUORUMGATE_TLS_KEY_FILE", strange.key("olga").toString());
+    private static void assertOperatorsNeedCertificate(
+            TestCluster cluster, Certificates operators, Certificates untrusted) throws Exception {
+        Cli plaintextCli = cluster.cli();
+        Cli anonymous = plaintextCli.withEnv("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
+        Cli untrustedCli = anonymous
+                .withEnv("QUORUMGATE_TLS_CERT_FILE", untrusted.certificate("olga").toString())
+                .withEnv("QUORUMGATE_TLS_KEY_FILE", untrusted.key("olga").toString());
 
-        assertRefused(anonymous.run("status", PATIENT), "needs a client certificate");
-        assertRefused(stranger.run("status", PATIENT), "does not accept this node's certificate");
-        assertRefused(
-                operator(cluster, operators, "expired").run("status", PATIENT),
+        assertAuthenticationFails(anonymous.run("status", LONG_TIMEOUT), "needs a client certificate");
+        assertAuthenticationFails(untrustedCli.run("status", LONG_TIMEOUT), "does not accept this node's certificate");
+        assertAuthenticationFails(
+                operatorCli(cluster, operators, "expired").run("status", LONG_TIMEOUT),
                 "does not accept this node's certificate");
-        assertRefused(operator(cluster, strange, "olga").run("status", PATIENT), "is not signed by a CA in");
-        assertThat(nobody.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
-        awaitOneSaying(cluster, "the certificate of CN=olga, issued by CN=test authority");
-        awaitOneSaying(cluster, "the certificate of CN=expired expired on ");
-        awaitOneSaying(cluster, "this port needs a client certificate");
-        assertThat(nobody.run("status", "--tls-cert-file=x").exitCode()).isEqualTo(USAGE);
+        assertAuthenticationFails(operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
+        assertThat(plaintextCli.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
+        awaitLogMessageOnAnyNode(cluster, "the certificate of CN=olga, issued by CN=test authority");
+        awaitLogMessageOnAnyNode(cluster, "the certificate of CN=expired expired on ");
+        awaitLogMessageOnAnyNode(cluster, "this port needs a client certificate");
+        assertThat(plaintextCli.run("status", "--tls-cert-file=x").exitCode()).isEqualTo(USAGE);
     }
 
     /**
      * Waits until any node logs the message. The node is not known in advance, because the CLI tries the next endpoint
      * if the first is slow.
      */
-    private static void awaitOneSaying(TestCluster cluster, String words) {
-        Waiting.until(
-                "a node's log says '" + words + "'",
-                () -> cluster.all().stream().anyMatch(node -> node.log().says(words)));
+    private static void awaitLogMessageOnAnyNode(TestCluster cluster, String message) {
+        Await.until(
+                "a node's log says '" + message + "'",
+                () -> cluster.allNodes().stream().anyMatch(node -> node.log().contains(message)));
     }
 
     private static void assertNodesJoin(
             TestRun run, TestCluster cluster, Cli olga, Certificates members, Certificates operators) throws Exception {
-        give(run, "n4", members, operators);
-        ClusterNode coming = cluster.join("n4", flags(run, "n4"));
-        String spelled = coming.address().member("n4");
-        assertThat(olga.require("member", "add", spelled, "--dry-run", PATIENT).out())
+        installCertificates(run, "n4", members, operators);
+        ClusterNode newNode = cluster.addJoiningNode("n4", tlsFlags(run, "n4"));
+        String memberSpec = newNode.address().toMemberSpec("n4");
+        assertThat(olga.runChecked("member", "add", memberSpec, "--dry-run", LONG_TIMEOUT).out())
                 .contains(" --cluster.tls-cert-file=ITS_CERTIFICATE ", " --admin.tls-ca-file=AUTHORITIES ");
         ClusterNode leaving = cluster.node("n3");
 
-        coming.start();
-        olga.require("member", "replace", "n3", spelled, "--wait=60s", PATIENT);
+        newNode.start();
+        olga.runChecked("member", "replace", "n3", memberSpec, "--wait=60s", LONG_TIMEOUT);
 
-        TestCluster.awaitReady(coming);
+        TestCluster.awaitReady(newNode);
         assertThat(leaving.process().awaitExit()).isEqualTo(REMOVED);
-        cluster.forget(leaving);
+        cluster.unregister(leaving);
     }
 
     /**
      * Asserts that the cluster rejects a member whose certificate comes from an untrusted CA, although that member
      * trusts both CAs.
      */
-    private static void assertMembersNeedACertificate(
-            TestRun run, TestCluster cluster, Certificates members, Certificates strange) throws Exception {
+    private static void assertMembersNeedCertificate(
+            TestRun run, TestCluster cluster, Certificates members, Certificates untrusted) throws Exception {
         ClusterNode changed = cluster.followers().get(0);
         changed.process().stop();
         Files.copy(
-                strange.certificate("n2"), file(run, changed.name(), "node.crt"), StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(strange.key("n2"), file(run, changed.name(), "node.key"), StandardCopyOption.REPLACE_EXISTING);
+                untrusted.certificate("n2"), tlsFile(run, changed.name(), "node.crt"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(untrusted.key("n2"), tlsFile(run, changed.name(), "node.key"), StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(
-                file(run, changed.name(), "ca.crt"), Files.readString(members.ca()) + Files.readString(strange.ca()));
+                tlsFile(run, changed.name(), "ca.crt"), Files.readString(members.ca()) + Files.readString(untrusted.ca()));
         changed.start();
 
-        changed.log().awaitSaying("does not accept this node's certificate");
-        for (ClusterNode other : cluster.except(changed)) {
-            other.log().awaitSaying("admin port: rejected a connection from 127.0.0.1:");
-            other.log().awaitSaying("the certificate of CN=n2, issued by CN=test authority");
+        changed.log().awaitMessage("does not accept this node's certificate");
+        for (ClusterNode other : cluster.nodesExcept(changed)) {
+            other.log().awaitMessage("admin port: rejected a connection from 127.0.0.1:");
+            other.log().awaitMessage("the certificate of CN=n2, issued by CN=test authority");
         }
-        ClusterNode leader = TestCluster.leaderAmong(cluster.except(changed));
+        ClusterNode leader = TestCluster.leaderAmong(cluster.nodesExcept(changed));
         assertThat(leader.gateway().push("/job/tls", "m 1\n").status()).isEqualTo(200);
         assertThat(changed.gateway().isReady()).isFalse();
-        run.note(String.join("\n", changed.log().linesOfThisLife()));
+        run.logNote(String.join("\n", changed.log().linesSinceStartup()));
 
         changed.process().stop();
-        give(run, changed.name(), members);
+        installCertificates(run, changed.name(), members);
         changed.start();
         TestCluster.awaitReady(changed);
         cluster.awaitEqualStates();
@@ -201,14 +201,14 @@ public class TlsClusterTest {
 
     @Tag("long")
     @Test
-    void refusesToStartWithAnUnusableCertificate(TestRun run) throws Exception {
-        Certificates expired = Certificates.make(run.directory("expired"), "n2");
-        expired.add(-1, "n1");
-        give(run, "n1", expired);
-        Files.copy(expired.ca(), file(run, "n1", "ca.crt"));
+    void failsToStartWithExpiredCertificate(TestRun run) throws Exception {
+        Certificates expired = Certificates.create(run.directory("expired"), "n2");
+        expired.issue(-1, "n1");
+        installCertificates(run, "n1", expired);
+        Files.copy(expired.ca(), tlsFile(run, "n1", "ca.crt"));
         TestCluster cluster = run.cluster()
                 .nodes(1)
-                .flagsOf("n1", flagsOfPort(run, "n1", "cluster", "node"))
+                .nodeFlags("n1", tlsFlagsForPort(run, "n1", "cluster", "node"))
                 .build();
         ClusterNode node = cluster.node("n1");
 
@@ -222,14 +222,14 @@ public class TlsClusterTest {
                 .contains("would be rejected by all other nodes: the certificate of CN=n1 expired on ");
     }
 
-    private static void assertRefused(Cli.Result result, String why) {
+    private static void assertAuthenticationFails(Cli.Result result, String reason) {
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(AUTHENTICATION);
-        assertThat(result.err()).contains(why);
+        assertThat(result.err()).contains(reason);
         assertThat(result.out()).isEmpty();
     }
 
     private static void awaitReloads(ClusterNode node, int times) {
-        Waiting.until(
+        Await.until(
                 node + " has reloaded its files, time " + times,
                 () -> node.log().lines().stream()
                                 .filter(line -> line.contains("certificate and CAs reloaded"))
@@ -246,27 +246,27 @@ public class TlsClusterTest {
 
     @Tag("long")
     @Test
-    void theFilesOfTheCommandAreRenewedOneByOneWithoutAnAlarm(TestRun run) throws Exception {
+    void reloadsRenewedCertificateAndCaSeparatelyWithoutError(TestRun run) throws Exception {
         Path tls = run.directory("tls");
         TestCluster cluster =
-                run.cluster().flags(flagsOfPort(run, "all", "cluster", "node")).build();
+                run.cluster().flags(tlsFlagsForPort(run, "all", "cluster", "node")).build();
         Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
-        cli.require("tls", "init", "--dir=" + tls);
-        cli.require("tls", "node", "host1", "--dir=" + tls);
-        cli.require("tls", "operator", "alice", "--dir=" + tls);
-        Files.copy(tls.resolve("host1/ca.crt"), file(run, "all", "ca.crt"));
-        Files.copy(tls.resolve("host1/tls.crt"), file(run, "all", "node.crt"));
-        Files.copy(tls.resolve("host1/tls.key"), file(run, "all", "node.key"));
+        cli.runChecked("tls", "init", "--dir=" + tls);
+        cli.runChecked("tls", "node", "host1", "--dir=" + tls);
+        cli.runChecked("tls", "operator", "alice", "--dir=" + tls);
+        Files.copy(tls.resolve("host1/ca.crt"), tlsFile(run, "all", "ca.crt"));
+        Files.copy(tls.resolve("host1/tls.crt"), tlsFile(run, "all", "node.crt"));
+        Files.copy(tls.resolve("host1/tls.key"), tlsFile(run, "all", "node.key"));
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
         TestCluster.awaitReady(node);
-        cli.with("QUORUMGATE_TLS_CA_FILE", "overridden").require("member", "list", "--tls-dir=" + tls.resolve("alice"));
+        cli.withEnv("QUORUMGATE_TLS_CA_FILE", "overridden").runChecked("member", "list", "--tls-dir=" + tls.resolve("alice"));
 
-        cli.require("tls", "renew", "--authority", "--dir=" + tls);
-        Files.write(file(run, "all", "node.crt"), Files.readAllBytes(tls.resolve("host1/tls.crt")));
-        node.log().awaitSaying("CAs reloaded");
-        Files.write(file(run, "all", "ca.crt"), Files.readAllBytes(tls.resolve("host1/ca.crt")));
-        Waiting.until(
+        cli.runChecked("tls", "renew", "--authority", "--dir=" + tls);
+        Files.write(tlsFile(run, "all", "node.crt"), Files.readAllBytes(tls.resolve("host1/tls.crt")));
+        node.log().awaitMessage("CAs reloaded");
+        Files.write(tlsFile(run, "all", "ca.crt"), Files.readAllBytes(tls.resolve("host1/ca.crt")));
+        Await.until(
                 "the second reload",
                 () -> node.log().lines().stream()
                                 .filter(line -> line.contains("CAs reloaded"))
@@ -274,56 +274,56 @@ public class TlsClusterTest {
                         == 2);
 
         assertThat(node.log().lines()).noneMatch(line -> line.contains("unusable"));
-        cli.with("QUORUMGATE_TLS_DIR", tls.resolve("alice").toString()).require("verify");
+        cli.withEnv("QUORUMGATE_TLS_DIR", tls.resolve("alice").toString()).runChecked("verify");
     }
 
-    private static TestCluster secured(TestRun run, Certificates members, Certificates operators) throws Exception {
+    private static TestCluster startTlsCluster(TestRun run, Certificates members, Certificates operators) throws Exception {
         TestCluster.Builder builder = run.cluster();
         for (String name : NAMES) {
-            give(run, name, members, operators);
-            builder.flagsOf(name, flags(run, name));
+            installCertificates(run, name, members, operators);
+            builder.nodeFlags(name, tlsFlags(run, name));
         }
         return builder.start();
     }
 
     /** Returns a node's TLS flags for the cluster and admin ports, with a separate CA for operators. */
-    private static String[] flags(TestRun run, String name) {
-        return Stream.of(flagsOfPort(run, name, "cluster", "node"), flagsOfPort(run, name, "admin", "admin"))
+    private static String[] tlsFlags(TestRun run, String name) {
+        return Stream.of(tlsFlagsForPort(run, name, "cluster", "node"), tlsFlagsForPort(run, name, "admin", "admin"))
                 .flatMap(Stream::of)
                 .toArray(String[]::new);
     }
 
-    private static String[] flagsOfPort(TestRun run, String name, String port, String file) {
+    private static String[] tlsFlagsForPort(TestRun run, String name, String port, String file) {
         String ca = file.equals("node") ? "ca.crt" : "admin-ca.crt";
         return new String[] {
-            "--" + port + ".tls-cert-file=" + file(run, name, file + ".crt"),
-            "--" + port + ".tls-key-file=" + file(run, name, file + ".key"),
-            "--" + port + ".tls-ca-file=" + file(run, name, ca)
+            "--" + port + ".tls-cert-file=" + tlsFile(run, name, file + ".crt"),
+            "--" + port + ".tls-key-file=" + tlsFile(run, name, file + ".key"),
+            "--" + port + ".tls-ca-file=" + tlsFile(run, name, ca)
         };
     }
 
-    private static void give(TestRun run, String name, Certificates members, Certificates operators)
+    private static void installCertificates(TestRun run, String name, Certificates members, Certificates operators)
             throws IOException {
-        give(run, name, members);
-        Files.copy(members.ca(), file(run, name, "ca.crt"));
-        Files.copy(operators.certificate(name), file(run, name, "admin.crt"));
-        Files.copy(operators.key(name), file(run, name, "admin.key"));
-        Files.copy(operators.ca(), file(run, name, "admin-ca.crt"));
+        installCertificates(run, name, members);
+        Files.copy(members.ca(), tlsFile(run, name, "ca.crt"));
+        Files.copy(operators.certificate(name), tlsFile(run, name, "admin.crt"));
+        Files.copy(operators.key(name), tlsFile(run, name, "admin.key"));
+        Files.copy(operators.ca(), tlsFile(run, name, "admin-ca.crt"));
     }
 
-    private static void give(TestRun run, String name, Certificates certificates) throws IOException {
-        Files.copy(certificates.certificate(name), file(run, name, "node.crt"), StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(certificates.key(name), file(run, name, "node.key"), StandardCopyOption.REPLACE_EXISTING);
+    private static void installCertificates(TestRun run, String name, Certificates certificates) throws IOException {
+        Files.copy(certificates.certificate(name), tlsFile(run, name, "node.crt"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(certificates.key(name), tlsFile(run, name, "node.key"), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static Path file(TestRun run, String name, String file) {
+    private static Path tlsFile(TestRun run, String name, String file) {
         return run.directory(name + ".tls").resolve(file);
     }
 
-    private static Cli operator(TestCluster cluster, Certificates certificates, String name) {
+    private static Cli operatorCli(TestCluster cluster, Certificates certificates, String name) {
         return cluster.cli()
-                .with("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
-                .with("QUORUMGATE_TLS_CERT_FILE", certificates.certificate(name).toString())
-                .with("QUORUMGATE_TLS_KEY_FILE", certificates.key(name).toString());
+                .withEnv("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
+                .withEnv("QUORUMGATE_TLS_CERT_FILE", certificates.certificate(name).toString())
+                .withEnv("QUORUMGATE_TLS_KEY_FILE", certificates.key(name).toString());
     }
 }

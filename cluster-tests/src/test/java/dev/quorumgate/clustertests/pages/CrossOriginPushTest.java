@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import dev.quorumgate.clustertests.harness.proxy.EmptySite;
 import java.nio.file.Files;
@@ -34,16 +34,16 @@ class CrossOriginPushTest {
 
     @Tag("long")
     @Test
-    void aPageOfAnAllowedOriginPushesAndCannotDelete(TestRun run) throws Exception {
-        String named = EmptySite.start(run);
-        String matched = EmptySite.start(run);
-        String other = EmptySite.start(run);
+    void allowedOriginCanPushButCannotDelete(TestRun run) throws Exception {
+        String exactOrigin = EmptySite.start(run);
+        String wildcardOrigin = EmptySite.start(run);
+        String deniedOrigin = EmptySite.start(run);
         Path webConfig =
                 Files.writeString(run.directory("web").resolve("web.yml"), "http_server_config: {http2: true}");
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags(
-                        "--web.cors.origin=" + named + "|" + matched.replace("127.0.0.1", ".*"),
+                        "--web.cors.origin=" + exactOrigin + "|" + wildcardOrigin.replace("127.0.0.1", ".*"),
                         "--web.config.file=" + webConfig)
                 .start();
         cluster.cli().applyRules("rules: [{match: '{}', aggregate: true}]");
@@ -52,52 +52,52 @@ class CrossOriginPushTest {
         String withPassword = node.url().replace("//", "//alice:secret@");
         Browser browser = Browser.open(run);
 
-        browser.go(named);
+        browser.navigateTo(exactOrigin);
         String put = "method: 'PUT', headers: {'Idempotency-Key': 'k1'}";
         assertThat(fetch(browser, group, "method: 'POST'")).isEqualTo("200");
         assertThat(fetch(browser, group, put)).isEqualTo("200");
         assertThat(fetch(browser, group, put)).startsWith("200 a push with this Idempotency-Key was added before");
         assertThat(fetch(browser, group, "method: 'POST', body: 'm one\\n'")).isEqualTo("400");
         assertThat(fetch(browser, group, "method: 'DELETE'")).isEqualTo(FAILED);
-        assertClicks(withPassword, 2);
-        browser.run("navigator.sendBeacon(arguments[0], arguments[1])", group, CLICK);
-        Waiting.untilAsserted("the beacon is counted", () -> assertClicks(withPassword, 3));
+        assertClickCount(withPassword, 2);
+        browser.runScript("navigator.sendBeacon(arguments[0], arguments[1])", group, CLICK);
+        Await.untilAsserted("the beacon is counted", () -> assertClickCount(withPassword, 3));
 
-        browser.go(other);
+        browser.navigateTo(deniedOrigin);
         assertThat(fetch(browser, group, "method: 'POST'")).isEqualTo(FAILED);
         assertThat(fetch(browser, group, put.replace("k1", "k2"))).isEqualTo(FAILED);
-        assertClicks(withPassword, 3);
+        assertClickCount(withPassword, 3);
 
         Files.writeString(webConfig, USERS);
-        Waiting.until("the node asks for a password", () -> node.scrape().status() == 401);
-        browser.go(withPassword + "/"); // the browser now caches the credentials
+        Await.until("the node asks for a password", () -> node.scrape().status() == 401);
+        browser.navigateTo(withPassword + "/"); // the browser now caches the credentials
 
-        browser.go(matched);
-        String own = "method: 'PUT', headers: {Authorization: 'Basic ' + btoa('alice:secret')}";
+        browser.navigateTo(wildcardOrigin);
+        String explicitAuth = "method: 'PUT', headers: {Authorization: 'Basic ' + btoa('alice:secret')}";
         assertThat(fetch(browser, group, "method: 'PUT'")).isEqualTo("401");
         assertThat(fetch(browser, group, "method: 'PUT', credentials: 'include'"))
                 .isEqualTo(FAILED);
         assertThat(fetch(browser, group, "method: 'POST', credentials: 'include'"))
                 .isEqualTo(FAILED);
-        assertThat(fetch(browser, group, own)).isEqualTo("200");
-        assertClicks(withPassword, 4);
+        assertThat(fetch(browser, group, explicitAuth)).isEqualTo("200");
+        assertClickCount(withPassword, 4);
 
-        browser.go(named);
+        browser.navigateTo(exactOrigin);
         assertThat(fetch(browser, group, "method: 'POST', credentials: 'include'"))
                 .isEqualTo("200");
-        assertClicks(withPassword, 5);
+        assertClickCount(withPassword, 5);
 
         String keepalive =
                 "method: 'POST', credentials: 'include', keepalive: true, referrerPolicy: 'no-referrer', headers: {'Idempotency-Key': 'k3'}";
         assertThat(fetch(browser, group, keepalive)).isEqualTo("200");
         assertThat(fetch(browser, group, keepalive)).startsWith("200 a push with this Idempotency-Key");
-        browser.run(
+        browser.runScript(
                 "addEventListener('pagehide', () => fetch(arguments[0], {body: arguments[1], "
                         + keepalive.replace("k3", "k4") + "}))",
                 group,
                 CLICK);
-        browser.go(other);
-        Waiting.untilAsserted("the push of the closing page is counted", () -> assertClicks(withPassword, 7));
+        browser.navigateTo(deniedOrigin);
+        Await.untilAsserted("the push of the closing page is counted", () -> assertClickCount(withPassword, 7));
     }
 
     /**
@@ -106,11 +106,11 @@ class CrossOriginPushTest {
     private static String fetch(Browser browser, String url, String options) {
         String script = "return fetch(arguments[0], {body: arguments[1], " + options + "}).then("
                 + "r => `${r.status} ${r.headers.get('Quorumgate-Hint') ?? ''}`.trim(), e => e.name)";
-        return String.valueOf(browser.run(script, url, CLICK));
+        return String.valueOf(browser.runScript(script, url, CLICK));
     }
 
-    private static void assertClicks(String node, int clicks) throws Exception {
-        assertThat(Shell.require(List.of("curl", "-sfg", node + "/metrics?collect[]=pushed")))
+    private static void assertClickCount(String node, int clicks) throws Exception {
+        assertThat(Shell.runChecked(List.of("curl", "-sfg", node + "/metrics?collect[]=pushed")))
                 .contains("clicks_total{instance=\"\",job=\"shop\"} " + clicks + "\n");
     }
 }

@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 class JobPagesTest {
     @Test
-    void answersTheQuestionsOfANewcomer(TestRun run) throws Exception {
+    void navigatesFromFailingJobToGroupsRefusedPushesAndDocs(TestRun run) throws Exception {
         TestCluster cluster =
                 SampleJobs.start(run, run.cluster().flags("--web.prometheus-url=https://prometheus.example"), 0);
         cluster.node("n2").gateway().push("/job/backup/instance/db-2", "backup_bytes 1,5\n");
         cluster.node("n3").gateway().push("/job/typo", "rows many\n");
-        Browser browser = open(run, cluster.node("n1").gateway(), "/");
+        Browser browser = openPage(run, cluster.node("n1").gateway(), "/");
 
         // The page omits the refused pushes of a slow member until its next automatic refresh.
-        browser.await(".jobs", "rows many");
-        browser.await(".jobs", "backup_bytes 1,5");
+        browser.awaitText(".jobs", "rows many");
+        browser.awaitText(".jobs", "backup_bytes 1,5");
         assertThat(browser.text(".jobs"))
                 .containsSubsequence(
                         "typo",
@@ -52,29 +52,29 @@ class JobPagesTest {
         browser.awaitCount("tr.job", 2);
         browser.click("tr.job:nth-child(2) .job-name");
         browser.click(".actions a");
-        browser.await("#rows", "backup_bytes 85.5 GiB");
+        browser.awaitText("#rows", "backup_bytes 85.5 GiB");
         browser.click(".found a.bad");
         browser.awaitCount("tr.group", 1);
-        browser.await("#rows", "backup_bytes 1,5");
+        browser.awaitText("#rows", "backup_bytes 1,5");
         browser.click("a.details");
-        browser.await(".times", "push_time_seconds 1");
+        browser.awaitText(".times", "push_time_seconds 1");
         assertThat(URLDecoder.decode(browser.attribute("a.graph", "href"), StandardCharsets.UTF_8))
                 .startsWith("https://prometheus.example/graph?g0.expr=backup_bytes{job=\"backup\",instance=\"db-2\"}&");
 
         browser.click("nav a[href=refused]");
-        browser.await(".refused", "rows many");
+        browser.awaitText(".refused", "rows many");
         assertThat(browser.text(".refused")).containsSubsequence("127.0.0.1:", "n3", "backup_bytes 1,5", "n2");
         browser.click("nav a[href=docs]");
         browser.click(".manual a[href$='jobs.md']");
-        browser.await(".manual", "it has missed a run");
-        assertThat(browser.complaints()).isEmpty();
+        browser.awaitText(".manual", "it has missed a run");
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
-    void showsRunsCausesAndSilentHosts(TestRun run) throws Exception {
+    void showsRunHistoryFailureCausesAndOverdueHosts(TestRun run) throws Exception {
         Gateway gateway =
                 SampleJobs.startWithRuns(run, run.cluster().nodes(1)).leader().gateway();
-        Browser browser = open(run, gateway, "/");
+        Browser browser = openPage(run, gateway, "/");
 
         assertThat(browser.text(".jobs"))
                 .containsSubsequence(
@@ -82,83 +82,83 @@ class JobPagesTest {
                 .containsSubsequence("updates", "1 of 6 overdue", "web-4")
                 .containsSubsequence("report", "took 48 min, up from")
                 .doesNotContain("Insufficient free space");
-        browser.timeZone("Asia/Tokyo");
+        browser.setTimeZone("Asia/Tokyo");
         browser.click(".job-name[href$=borg]");
-        browser.await(".verdict", "Insufficient free space");
-        browser.await(".history", "Asia/Tokyo");
-        browser.await("[data-key=runs]", "13 ok, 2 failed");
+        browser.awaitText(".verdict", "Insufficient free space");
+        browser.awaitText(".history", "Asia/Tokyo");
+        browser.awaitText("[data-key=runs]", "13 ok, 2 failed");
         assertThat(browser.text(".history time"))
                 .contains(Instant.parse(browser.attribute(".history time", "datetime"))
                         .atZone(ZoneId.of("Asia/Tokyo"))
                         .toLocalTime()
                         .toString());
         browser.click("[data-key=output] summary");
-        browser.point(".brand");
+        browser.hover(".brand");
         gateway.get("/ping/job/borg/0");
-        browser.await("h1", "ok");
-        browser.await(".history", "Insufficient free space");
+        browser.awaitText("h1", "ok");
+        browser.awaitText(".history", "Insufficient free space");
 
         for (String page : List.of("/", "/job?name=sync-prices", "/job?name=updates", "/rules", "/group?job=db-dump")) {
-            browser.asPhone(700);
-            browser.go(gateway.url() + page);
-            assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
+            browser.emulatePhone(700);
+            browser.navigateTo(gateway.url() + page);
+            assertThat(browser.runScript("return document.documentElement.scrollWidth <= innerWidth"))
                     .as(page)
                     .isEqualTo(true);
             for (String theme : List.of("light", "dark")) {
-                browser.theme(theme);
-                browser.go(gateway.url() + page);
-                assertThat(browser.violations()).as(page).isEmpty();
+                browser.setTheme(theme);
+                browser.navigateTo(gateway.url() + page);
+                assertThat(browser.accessibilityViolations()).as(page).isEmpty();
             }
         }
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
-    void fifteenFailingJobsFitAScreen(TestRun run) throws Exception {
+    void fifteenFailingJobsFitOnOneScreen(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         for (int i = 1; i <= 15; i++) {
             gateway.send("POST", "/ping/job/" + "long-name-".repeat(i) + "/instance/web-" + i + "/1", "disk full");
         }
-        Browser browser = open(run, gateway, "/");
+        Browser browser = openPage(run, gateway, "/");
         String rows = "const rows = [...document.querySelectorAll('tr.job')].map(row => row.getBoundingClientRect());";
 
-        assertThat(browser.run(rows + "return rows[14].bottom < 650")).isEqualTo(true);
-        assertThat(browser.run(rows + "return new Set(rows.map(row => row.height)).size"))
+        assertThat(browser.runScript(rows + "return rows[14].bottom < 650")).isEqualTo(true);
+        assertThat(browser.runScript(rows + "return new Set(rows.map(row => row.height)).size"))
                 .isEqualTo(1L);
         assertThat(browser.text()).doesNotContain("Healthy");
     }
 
     @Test
-    void aVeryLongNameLeavesRoomForDetailsAndTheListCanBeSorted(TestRun run) throws Exception {
+    void longJobNameDoesNotClipDetailsAndListIsSortable(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.get("/ping/job/" + "archive-".repeat(20));
         gateway.get("/ping/job/dump/instance/db-17.example.org/3");
-        Browser browser = open(run, gateway, "/");
+        Browser browser = openPage(run, gateway, "/");
         String details = "const cell = document.querySelector('.why'); return ";
 
-        assertThat(browser.run(details + "cell.scrollWidth - cell.clientWidth")).isEqualTo(0L);
-        assertThat(browser.run(details + "cell.innerText"))
+        assertThat(browser.runScript(details + "cell.scrollWidth - cell.clientWidth")).isEqualTo(0L);
+        assertThat(browser.runScript(details + "cell.innerText"))
                 .asString()
                 .startsWith("instance=db-17.example.org: exit code 3");
         browser.click("thead .who a");
-        browser.await("tr.job:first-child", "archive-");
+        browser.awaitText("tr.job:first-child", "archive-");
     }
 
     @Test
-    void showsALongNameAndTheEndOfAnOutput(TestRun run) throws Exception {
+    void showsFullJobNameAndTailOfRunOutput(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.send(
                 "POST",
                 "/ping/job/warehouse-nightly-export-customer-orders/team/data/1",
                 "copying\n".repeat(200) + "disk full");
-        Browser browser = open(run, gateway, "/");
+        Browser browser = openPage(run, gateway, "/");
 
-        assertThat(browser.run(
+        assertThat(browser.runScript(
                         "const name = document.querySelector('.job-name'); return name.scrollWidth - name.clientWidth"))
                 .isEqualTo(0L);
         browser.click(".job-name");
         browser.click(".history summary");
-        assertThat(browser.run("""
+        assertThat(browser.runScript("""
                 return [...document.querySelectorAll('.output')].map(output => {
                   const [box, text] = [output, output.firstChild].map(each => each.getBoundingClientRect());
                   return text.top < box.top && text.bottom <= box.bottom;
@@ -167,24 +167,24 @@ class JobPagesTest {
     }
 
     @Test
-    void retiresACheckAndAJobAndUndoesThat(TestRun run) throws Exception {
+    void retiresCheckAndJobAndUndoesJobRetirement(TestRun run) throws Exception {
         Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
         gateway.get("/ping/job/backup/instance/new/0?expected_every=1d");
         gateway.get("/ping/job/backup/instance/old/1");
-        Browser browser = open(run, gateway, "/job?name=backup");
+        Browser browser = openPage(run, gateway, "/job?name=backup");
 
         browser.click("tr.check [data-retire]");
-        browser.await("dialog .subject", "instance=\"old\"");
-        browser.await("dialog .text", "It has 1 group.");
+        browser.awaitText("dialog .subject", "instance=\"old\"");
+        browser.awaitText("dialog .text", "It has 1 group.");
         browser.click("dialog .sure");
-        browser.await("#toast", "The check was retired.");
-        browser.await("h1", "ok");
+        browser.awaitText("#toast", "The check was retired.");
+        browser.awaitText("h1", "ok");
         browser.click(".actions [data-retire]");
         browser.click("dialog .sure");
-        browser.await("#toast", "The job was retired.");
-        browser.await("h1", "No such job");
+        browser.awaitText("#toast", "The job was retired.");
+        browser.awaitText("h1", "No such job");
         browser.click("#toast button");
-        browser.await("#toast", "1 group restored.");
+        browser.awaitText("#toast", "1 group restored.");
 
         assertThat(browser.text(".checks")).contains("instance=new", "every 1d").doesNotContain("instance=old");
     }
@@ -195,46 +195,46 @@ class JobPagesTest {
         cluster.cli().applyRules("access: [{user: '*', may: [scrape, delete]}]");
         Gateway gateway = cluster.leader().gateway();
         String before = gateway.scrapePushed().text();
-        Browser browser = open(run, gateway, "/");
+        Browser browser = openPage(run, gateway, "/");
 
-        browser.retype("#q", "instance=web-17");
-        browser.await(".found", "3 jobs found");
+        browser.replaceText("#q", "instance=web-17");
+        browser.awaitText(".found", "3 jobs found");
         browser.click("#to-groups");
-        browser.await(".found", "3 of 604");
+        browser.awaitText(".found", "3 of 604");
         browser.click("#rows a.label[href$=cleanup]");
-        browser.await(".found", "1 of 604");
-        browser.awaitScript();
-        browser.retype("#q", "packages fleet-1");
-        browser.await("[data-delete-all]", "Delete all 300");
+        browser.awaitText(".found", "1 of 604");
+        browser.awaitScriptReady();
+        browser.replaceText("#q", "packages fleet-1");
+        browser.awaitText("[data-delete-all]", "Delete all 300");
         browser.click("[data-delete-all]");
         browser.type("dialog input", "300");
         browser.click("dialog .sure");
-        browser.await("#toast", "300 groups deleted.");
+        browser.awaitText("#toast", "300 groups deleted.");
         assertThat(gateway.scrapePushed().text()).doesNotContain("fleet-1").contains("fleet-0");
         browser.click("#toast a");
         browser.click("[data-restore]");
 
-        browser.await("#toast", "300 groups restored.");
+        browser.awaitText("#toast", "300 groups restored.");
         assertThat(gateway.scrapePushed().text()).isEqualTo(before);
-        assertThat(browser.complaints()).isEmpty();
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Test
-    void aFreshPushComesFirstButMovesNoRowUnderThePointer(TestRun run) throws Exception {
+    void newGroupAppearsFirstOnlyAfterPointerLeavesList(TestRun run) throws Exception {
         Gateway gateway =
                 SampleJobs.start(run, run.cluster().nodes(1), 60).leader().gateway();
-        Browser browser = open(run, gateway, "/groups");
+        Browser browser = openPage(run, gateway, "/groups");
         browser.click("tr.group [data-open]");
-        browser.await(".opening .series", "uploads");
-        assertThat(browser.run("return getComputedStyle(document.querySelector('.series th')).position"))
+        browser.awaitText(".opening .series", "uploads");
+        assertThat(browser.runScript("return getComputedStyle(document.querySelector('.series th')).position"))
                 .isEqualTo("static");
 
         gateway.push("/job/zzz", "m 1\n");
 
-        browser.await("#held", "The list has changed");
+        browser.awaitText("#held", "The list has changed");
         assertThat(browser.text("tr.group")).contains("cleanup");
-        browser.point(".brand");
-        browser.await("tr.group", "zzz");
+        browser.hover(".brand");
+        browser.awaitText("tr.group", "zzz");
     }
 
     @Test
@@ -248,10 +248,10 @@ class JobPagesTest {
         }
     }
 
-    private static Browser open(TestRun run, Gateway gateway, String page) {
+    private static Browser openPage(TestRun run, Gateway gateway, String page) {
         Browser browser = Browser.open(run);
-        browser.go(gateway.url() + page);
-        browser.awaitScript();
+        browser.navigateTo(gateway.url() + page);
+        browser.awaitScriptReady();
         return browser;
     }
 }

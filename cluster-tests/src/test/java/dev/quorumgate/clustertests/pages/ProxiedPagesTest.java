@@ -6,9 +6,9 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
-import dev.quorumgate.clustertests.harness.proxy.StrippingProxy;
+import dev.quorumgate.clustertests.harness.proxy.PrefixStrippingProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,81 +30,81 @@ class ProxiedPagesTest {
 
     @Tag("long")
     @Test
-    void worksBehindAProxyThatStripsThePrefix(TestRun run) throws Exception {
-        NodeAddress address = start(run, List.of("--web.route-prefix=/inside"));
-        StrippingProxy proxy = StrippingProxy.start(run, "/some/where", address.httpUri() + "/inside");
+    void worksBehindProxyThatStripsPathPrefix(TestRun run) throws Exception {
+        NodeAddress address = startNode(run, List.of("--web.route-prefix=/inside"));
+        PrefixStrippingProxy proxy = PrefixStrippingProxy.start(run, "/some/where", address.httpUri() + "/inside");
         Browser browser = Browser.open(run);
 
-        browser.go(proxy.url() + "/groups");
-        browser.awaitScript();
-        browser.await("#first", "curl --data-binary @- " + proxy.url() + "/metrics/job/some_job");
+        browser.navigateTo(proxy.url() + "/groups");
+        browser.awaitScriptReady();
+        browser.awaitText("#first", "curl --data-binary @- " + proxy.url() + "/metrics/job/some_job");
         String host = proxy.url().replaceFirst("http://([^/]+).*", "$1");
-        browser.await("#first", "metrics_path: /some/where/metrics");
-        browser.await("#first", "targets: [\"" + host + "\"]");
-        browser.await("#first", ".address(\"" + host + "/some/where\").job");
-        Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", proxy.url() + "/metrics/job/a/zone/eu"));
+        browser.awaitText("#first", "metrics_path: /some/where/metrics");
+        browser.awaitText("#first", "targets: [\"" + host + "\"]");
+        browser.awaitText("#first", ".address(\"" + host + "/some/where\").job");
+        Shell.runChecked(List.of("curl", "-sf", "--data-binary", "m 1\n", proxy.url() + "/metrics/job/a/zone/eu"));
         browser.awaitCount("tr.group", 1);
         browser.click("a.details");
-        browser.await(".family", "m");
+        browser.awaitText(".family", "m");
         browser.click(".bar nav a[href=cluster]");
-        browser.await(".members", "ready");
+        browser.awaitText(".members", "ready");
         browser.click(".bar nav a[href=status]");
-        browser.await("#main", "Data directory");
+        browser.awaitText("#main", "Data directory");
         browser.click(".bar nav a[href=groups]");
-        browser.awaitScript();
+        browser.awaitScriptReady();
         browser.click("tr.group [data-delete]");
         browser.click("dialog .sure");
 
-        browser.await("#first", "No metrics yet");
-        assertThat(browser.complaints()).isEmpty();
+        browser.awaitText("#first", "No metrics yet");
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     @Tag("long")
     @Test
-    void asksForThePasswordOnce(TestRun run) throws Exception {
+    void requiresBasicAuthLoginOnlyOnce(TestRun run) throws Exception {
         Path config = Files.writeString(run.directory("web").resolve("web.yml"), WEB_CONFIG);
-        NodeAddress address = start(run, List.of("--web.config.file=" + config));
-        String open = address.httpUri().toString();
-        String url = open.replace("http://", "http://alice:secret@");
-        Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/a"));
+        NodeAddress address = startNode(run, List.of("--web.config.file=" + config));
+        String anonymousUrl = address.httpUri().toString();
+        String url = anonymousUrl.replace("http://", "http://alice:secret@");
+        Shell.runChecked(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/a"));
         Browser browser = Browser.open(run);
 
-        browser.go(open + "/groups");
+        browser.navigateTo(anonymousUrl + "/groups");
         assertThat(browser.count("tr.group")).isZero();
-        browser.go(url + "/groups");
-        browser.awaitScript();
+        browser.navigateTo(url + "/groups");
+        browser.awaitScriptReady();
         browser.click("[data-open]");
-        browser.await(".opening", "m");
+        browser.awaitText(".opening", "m");
         browser.click("tr.group [data-delete]");
         browser.click("dialog .sure");
 
-        browser.await("#toast", "The group was deleted.");
+        browser.awaitText("#toast", "The group was deleted.");
     }
 
     @Tag("long")
     @Test
     void isReadableWithoutJavaScript(TestRun run) throws Exception {
-        NodeAddress address = start(run, List.of());
+        NodeAddress address = startNode(run, List.of());
         String url = address.httpUri().toString();
-        Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/a/zone/eu"));
-        Shell.require(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/b"));
-        Browser browser = Browser.withoutScript(run);
+        Shell.runChecked(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/a/zone/eu"));
+        Shell.runChecked(List.of("curl", "-sf", "--data-binary", "m 1\n", url + "/metrics/job/b"));
+        Browser browser = Browser.openWithoutJavaScript(run);
 
-        browser.go(url + "/groups");
+        browser.navigateTo(url + "/groups");
         assertThat(browser.count("html[data-ready]")).isZero();
-        assertThat(browser.shown("[data-script]")).isZero();
+        assertThat(browser.countVisible("[data-script]")).isZero();
         browser.type("#q", "zone=\"eu\"");
         browser.click(".search button");
         browser.awaitCount("tr.group", 1);
         browser.click("a.details");
 
-        browser.await("details[data-key=m]", "1");
+        browser.awaitText("details[data-key=m]", "1");
     }
 
     /** Starts a single node, waits until it is ready, and returns its address. */
-    private static NodeAddress start(TestRun run, List<String> flags) throws Exception {
+    private static NodeAddress startNode(TestRun run, List<String> flags) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
-        run.node(
+        run.newNode(
                         "n1",
                         Stream.concat(
                                         Stream.of(
@@ -121,7 +121,7 @@ class ProxiedPagesTest {
                 .map(flag -> flag.substring(flag.indexOf('=') + 1))
                 .findFirst()
                 .orElse("");
-        Waiting.until(
+        Await.until(
                 "the node is ready",
                 () -> Shell.run(List.of("curl", "-sf", address.httpUri() + prefix + "/-/ready"))
                         .succeeded());

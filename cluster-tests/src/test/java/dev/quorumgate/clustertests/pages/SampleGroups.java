@@ -51,15 +51,15 @@ final class SampleGroups {
     private SampleGroups() {}
 
     /** Returns a text format body with a gauge, a counter, a summary and a histogram. */
-    private static String allTypes() {
+    private static String bodyWithAllMetricTypes() {
         return ALL_TYPES.replace("NOW", Long.toString(Instant.now().getEpochSecond()));
     }
 
     /** Pushes twelve sample groups. One group also gets a malformed push, which is rejected. */
     static void pushTo(Gateway gateway) throws IOException, InterruptedException {
         for (String job : List.of("etl-customers", "etl-invoices", "etl-orders", "nightly-report")) {
-            gateway.push("/job/" + job + "/instance/batch-01", allTypes());
-            gateway.push("/job/" + job + "/instance/batch-02", allTypes());
+            gateway.push("/job/" + job + "/instance/batch-01", bodyWithAllMetricTypes());
+            gateway.push("/job/" + job + "/instance/batch-02", bodyWithAllMetricTypes());
         }
         gateway.push("/job/backup-db/tier/gold/zone/eu-central", "backup_size_bytes 91824719824\n");
         gateway.push("/job/backup-db/tier/gold/zone/us-east", "backup_size_bytes 1824719824\n");

@@ -8,24 +8,24 @@ import java.io.IOException;
  * reproduce it.
  */
 sealed interface Action {
-    Kind kind();
+    ActionKind kind();
 
     Outcome applyTo(Installation installation) throws Exception;
 
     static Action get(String target) {
-        return new Http(Kind.QUERY, Request.of("GET", target));
+        return new Http(ActionKind.QUERY, Request.of("GET", target));
     }
 
-    static Action ping(String job, String rest) {
-        return new Http(Kind.PING, Request.of("GET", "/ping/job/" + job + rest));
+    static Action ping(String job, String urlSuffix) {
+        return new Http(ActionKind.PING, Request.of("GET", "/ping/job/" + job + urlSuffix));
     }
 
     static Action command(String line) {
-        return new Command(Kind.COMMAND, line, "");
+        return new Command(ActionKind.COMMAND, line, "");
     }
 
     /** An HTTP request to the node's web port. */
-    record Http(Kind kind, Request request) implements Action {
+    record Http(ActionKind kind, Request request) implements Action {
         @Override
         public Outcome applyTo(Installation installation) throws IOException {
             return Outcome.of(installation.send(request));
@@ -40,18 +40,18 @@ sealed interface Action {
     /**
      * A CLI command, run with JSON output.
      *
-     * @param line the command line, which may contain the placeholders of {@link Installation#run}
-     * @param file the content of the input file that the {@code FILE} placeholder refers to
+     * @param line the command line, which may contain the placeholders of {@link Installation#runCli}
+     * @param fileContent the content of the input file that the {@code FILE} placeholder refers to
      */
-    record Command(Kind kind, String line, String file) implements Action {
+    record Command(ActionKind kind, String line, String fileContent) implements Action {
         @Override
         public Outcome applyTo(Installation installation) throws Exception {
-            return Outcome.of(installation.run(line, file));
+            return Outcome.of(installation.runCli(line, fileContent));
         }
 
         @Override
         public String toString() {
-            return "quorumgate " + line + (file.isEmpty() ? "" : " '" + file.replace("\n", "\\n") + "'");
+            return "quorumgate " + line + (fileContent.isEmpty() ? "" : " '" + fileContent.replace("\n", "\\n") + "'");
         }
     }
 }

@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.differential.wire.HttpConnection;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
@@ -35,30 +35,30 @@ final class Installation {
     }
 
     static Installation start(TestRun run, String name, Program program, String classPath) throws Exception {
-        Installation made =
-                new Installation(program.command(run.temporary(name)), new LoadedCli(classPath), run.directory(name));
-        run.atEnd(made.cli::close);
-        run.process(
+        Installation installation =
+                new Installation(program.command(run.tempDirectory(name)), new LoadedCli(classPath), run.directory(name));
+        run.addCleanup(installation.cli::close);
+        run.newProcess(
                         name,
-                        made.serveWith(
+                        installation.serveCommand(
                                 "--cluster.node-id=n1",
-                                "--cluster.initial-members=" + made.address.member("n1"),
-                                "--web.listen-address=" + made.address.http(),
+                                "--cluster.initial-members=" + installation.address.toMemberSpec("n1"),
+                                "--web.listen-address=" + installation.address.http(),
                                 "--web.enable-admin-api",
-                                "--storage.path=" + made.directory.resolve("data"),
+                                "--storage.path=" + installation.directory.resolve("data"),
                                 "--shutdown.delay=0s"))
                 .start();
-        run.atEnd(made.connection::close);
-        Gateway gateway = new Gateway(made.address.httpUri());
+        run.addCleanup(installation.connection::close);
+        Gateway gateway = new Gateway(installation.address.httpUri());
         // Older builds report readiness before they switch to their newest log format.
-        Waiting.until(
+        Await.until(
                 name + " takes pings",
                 () -> gateway.isReady() && gateway.get("/ping/job/first").status() == 200);
-        return made;
+        return installation;
     }
 
     /** Returns the command line that starts a node of this build with the given flags. */
-    List<String> serveWith(String... flags) {
+    List<String> serveCommand(String... flags) {
         return Stream.concat(serve.stream(), Stream.of(flags)).toList();
     }
 
@@ -71,7 +71,7 @@ final class Installation {
     }
 
     /** Sends a request, and throws unless the response status is 2xx. */
-    Reply require(Request request) throws IOException {
+    Reply sendChecked(Request request) throws IOException {
         Reply reply = send(request);
         if (reply.status() / 100 != 2) {
             throw new IOException(directory.getFileName() + " answers " + request + " with " + reply);
@@ -83,26 +83,26 @@ final class Installation {
      * Runs a CLI command with JSON output. Replaces the placeholder {@code FILE} with a file that has the given
      * content, {@code BACKUP} with a backup file path, and {@code URL} with this node's URL.
      */
-    Cli.Result run(String line, String content) throws IOException, ReflectiveOperationException {
+    Cli.Result runCli(String line, String content) throws IOException, ReflectiveOperationException {
         Map<String, String> placeholders = Map.of(
                 "FILE", Files.writeString(directory.resolve("input"), content).toString(),
                 "BACKUP", directory.resolve("backup.qgb").toString(),
                 "URL", address.httpUri().toString());
         mayHaveRules |= line.startsWith("rules apply");
         boolean isOffline = line.matches("version|backup (inspect|verify) .*");
-        String whole =
+        String commandLine =
                 line + " -o json" + (isOffline ? "" : " --endpoints=" + address.admin() + " --timeout=" + Cli.TIMEOUT);
-        return cli.run(Stream.of(whole.split(" +"))
+        return cli.run(Stream.of(commandLine.split(" +"))
                 .map(word -> placeholders.getOrDefault(word, word))
                 .toArray(String[]::new));
     }
 
-    void empty() throws IOException, ReflectiveOperationException {
+    void clearGroupsAndRules() throws IOException, ReflectiveOperationException {
         if (mayHaveRules) {
-            Cli.Result result = run("rules apply FILE", "rules: []");
+            Cli.Result result = runCli("rules apply FILE", "rules: []");
             assertThat(result.exitCode()).as("%s", result).isZero();
             mayHaveRules = false;
         }
-        require(Request.of("PUT", "/api/v1/admin/wipe"));
+        sendChecked(Request.of("PUT", "/api/v1/admin/wipe"));
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.clustertests.promises;
 
 import com.google.gson.JsonPrimitive;
-import dev.quorumgate.differential.random.Chance;
+import dev.quorumgate.differential.random.SeededRandom;
 import dev.quorumgate.differential.wire.Request;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -20,26 +20,26 @@ final class JobActions {
     private static final String VIEWS =
             "# TYPE views_total counter\nviews_total{page=\"a\"} VALUE\nviews_total{page=\"b\"} 1\n";
 
-    private final Chance chance;
+    private final SeededRandom random;
     private final String job;
 
-    JobActions(Chance chance, String job) {
-        this.chance = chance;
+    JobActions(SeededRandom random, String job) {
+        this.random = random;
         this.job = job;
     }
 
     /** Returns a push that creates the group whose only grouping label is {@code job}. */
     Action firstPush() {
-        return new Action.Http(Kind.PUSH, Request.put("/metrics/job/" + job, metrics()));
+        return new Action.Http(ActionKind.PUSH, Request.put("/metrics/job/" + job, randomBody()));
     }
 
-    Action push() {
-        String target = "/metrics/job/" + group();
+    Action randomPush() {
+        String target = "/metrics/job/" + randomGroupPath();
         return new Action.Http(
-                Kind.PUSH,
-                switch (chance.below(5)) {
-                    case 0 -> Request.put(target, metrics());
-                    case 1 -> Request.post(target, metrics(), "Idempotency-Key: " + job + chance.of("-a", "-b"));
+                ActionKind.PUSH,
+                switch (random.nextInt(5)) {
+                    case 0 -> Request.put(target, randomBody());
+                    case 1 -> Request.post(target, randomBody(), "Idempotency-Key: " + job + random.pick("-a", "-b"));
                     case 2 ->
                         Request.post(
                                 target,
@@ -47,71 +47,71 @@ final class JobActions {
                                 "Content-Type: application/openmetrics-text; version=1.0.0");
                     case 3 ->
                         Request.post(
-                                "/api/v2/push" + maybe("?dry_run=true"),
+                                "/api/v2/push" + randomlyInclude("?dry_run=true"),
                                 "{\"pushes\":[{\"labels\":{\"job\":\"%s\"},\"method\":\"%s\",\"body\":%s}]}"
-                                        .formatted(job, chance.of("PUT", "POST"), new JsonPrimitive(metrics())),
+                                        .formatted(job, random.pick("PUT", "POST"), new JsonPrimitive(randomBody())),
                                 "Content-Type: application/json");
-                    default -> Request.post(target, metrics());
+                    default -> Request.post(target, randomBody());
                 });
     }
 
-    Action deletion() {
-        String guard = chance.of("", "&dry_run=true", "&expected_count=1");
+    Action randomDeletion() {
+        String guard = random.pick("", "&dry_run=true", "&expected_count=1");
         return new Action.Http(
-                Kind.DELETION,
-                chance.of(List.of(
-                        Request.delete("/metrics/job/" + group()),
-                        Request.delete("/api/v2/groups/job/" + group()),
-                        Request.delete("/api/v2/groups?" + selection() + guard),
-                        Request.delete("/api/v2/series/job/" + job + "?match=" + encoded(series()) + guard
-                                + maybe("&exact=true")),
+                ActionKind.DELETION,
+                random.pick(List.of(
+                        Request.delete("/metrics/job/" + randomGroupPath()),
+                        Request.delete("/api/v2/groups/job/" + randomGroupPath()),
+                        Request.delete("/api/v2/groups?" + randomFilterParameter() + guard),
+                        Request.delete("/api/v2/series/job/" + job + "?match=" + urlEncode(randomSeriesSelector()) + guard
+                                + randomlyInclude("&exact=true")),
                         Request.post(
-                                "/api/v2/trash/restore?search=job%3D" + job + maybe("&max_age_seconds=600"), ""))));
+                                "/api/v2/trash/restore?search=job%3D" + job + randomlyInclude("&max_age_seconds=600"), ""))));
     }
 
-    Action query() {
+    Action randomQuery() {
         return Action.get("/api"
-                + chance.of(
+                + random.pick(
                         "/v1/metrics",
-                        "/v2/groups?" + selection() + maybe("&sort=" + order()) + maybe("&order=desc")
-                                + maybe("&limit=1"),
+                        "/v2/groups?" + randomFilterParameter() + randomlyInclude("&sort=" + randomSortKey()) + randomlyInclude("&order=desc")
+                                + randomlyInclude("&limit=1"),
                         "/v2/groups?q=" + job,
-                        "/v2/groups/job/" + group() + chance.of("", "?metrics=true", "?metrics=false"),
-                        "/v2/jobs?job=" + job + maybe("&offset=0&limit=5"),
+                        "/v2/groups/job/" + randomGroupPath() + random.pick("", "?metrics=true", "?metrics=false"),
+                        "/v2/jobs?job=" + job + randomlyInclude("&offset=0&limit=5"),
                         "/v2/refused-pushes?job=" + job,
-                        "/v2/trash?search=job%3D" + job + maybe("&max_age_seconds=600")));
+                        "/v2/trash?search=job%3D" + job + randomlyInclude("&max_age_seconds=600")));
     }
 
-    Action command() {
-        String group = " --job " + job + maybe(" -g instance=a");
-        String guard = chance.of(" --yes", " --dry-run", " --expect 1");
-        String line = chance.of(
-                "push FILE" + group + maybe(" --replace") + maybe(" --dry-run") + maybe(" --idempotency-key " + job),
+    Action randomCommand() {
+        String group = " --job " + job + randomlyInclude(" -g instance=a");
+        String guard = random.pick(" --yes", " --dry-run", " --expect 1");
+        String line = random.pick(
+                "push FILE" + group + randomlyInclude(" --replace") + randomlyInclude(" --dry-run") + randomlyInclude(" --idempotency-key " + job),
                 "group get" + group,
-                "group list" + maybe(" --match " + matchers()) + maybe(" --sort " + order()) + maybe(" --limit=1"),
-                "group delete --match " + matchers() + guard,
-                "group delete-series" + group + " --match " + series() + guard + maybe(" --exact"),
-                "group restore --match " + matchers() + maybe(" --since 10m") + maybe(" --dry-run"),
+                "group list" + randomlyInclude(" --match " + randomMatchers()) + randomlyInclude(" --sort " + randomSortKey()) + randomlyInclude(" --limit=1"),
+                "group delete --match " + randomMatchers() + guard,
+                "group delete-series" + group + " --match " + randomSeriesSelector() + guard + randomlyInclude(" --exact"),
+                "group restore --match " + randomMatchers() + randomlyInclude(" --since 10m") + randomlyInclude(" --dry-run"),
                 "job list --job " + job,
                 "job refused --job " + job,
                 "rules get");
-        return new Action.Command(Kind.COMMAND, line, line.contains("FILE") ? metrics() : "");
+        return new Action.Command(ActionKind.COMMAND, line, line.contains("FILE") ? randomBody() : "");
     }
 
-    private String metrics() {
-        return (VIEWS + chance.of(FAMILIES)).replace("VALUE", chance.of("0", "1", "2.5", "1e6"));
+    private String randomBody() {
+        return (VIEWS + random.pick(FAMILIES)).replace("VALUE", random.pick("0", "1", "2.5", "1e6"));
     }
 
-    private String group() {
-        return job + chance.of("", "", "/instance/a", "/instance/b/zone/eu");
+    private String randomGroupPath() {
+        return job + random.pick("", "", "/instance/a", "/instance/b/zone/eu");
     }
 
-    private String selection() {
-        return chance.oneIn(3) ? "search=" + job + maybe("+zone%3Deu") : "match=" + encoded(matchers());
+    private String randomFilterParameter() {
+        return random.oneIn(3) ? "search=" + job + randomlyInclude("+zone%3Deu") : "match=" + urlEncode(randomMatchers());
     }
 
-    private String matchers() {
-        return chance.of(
+    private String randomMatchers() {
+        return random.pick(
                         "{job=\"JOB\"}",
                         "job=\"JOB\"",
                         "{job=~\"JOB|none\",zone!=\"eu\"}",
@@ -119,19 +119,19 @@ final class JobActions {
                 .replace("JOB", job);
     }
 
-    private String series() {
-        return chance.of("views_total", "views_total{page=\"a\"}", "{page=~\"b|c\"}", "took");
+    private String randomSeriesSelector() {
+        return random.pick("views_total", "views_total{page=\"a\"}", "{page=~\"b|c\"}", "took");
     }
 
-    private String order() {
-        return chance.of("key", "age", "size", "last_failure");
+    private String randomSortKey() {
+        return random.pick("key", "age", "size", "last_failure");
     }
 
-    private String maybe(String text) {
-        return chance.oneIn(3) ? text : "";
+    private String randomlyInclude(String text) {
+        return random.oneIn(3) ? text : "";
     }
 
-    private static String encoded(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }

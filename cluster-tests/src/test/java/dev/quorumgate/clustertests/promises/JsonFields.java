@@ -17,17 +17,17 @@ final class JsonFields {
     static Set<String> of(String text) {
         Set<String> fields = new TreeSet<>();
         if (text.startsWith("{") || text.startsWith("[")) {
-            collect("", JsonParser.parseString(text), fields);
+            collectPaths("", JsonParser.parseString(text), fields);
         }
         return fields;
     }
 
-    private static void collect(String path, JsonElement element, Set<String> fields) {
+    private static void collectPaths(String path, JsonElement element, Set<String> fields) {
         fields.add(path);
         if (element.isJsonObject()) {
-            element.getAsJsonObject().asMap().forEach((name, value) -> collect(path + "." + name, value, fields));
+            element.getAsJsonObject().asMap().forEach((name, value) -> collectPaths(path + "." + name, value, fields));
         } else if (element.isJsonArray()) {
-            element.getAsJsonArray().forEach(value -> collect(path + "[]", value, fields));
+            element.getAsJsonArray().forEach(value -> collectPaths(path + "[]", value, fields));
         } else if (element instanceof JsonPrimitive value) {
             fields.add(path + " as " + (value.isNumber() ? "number" : value.isBoolean() ? "boolean" : "string"));
         }

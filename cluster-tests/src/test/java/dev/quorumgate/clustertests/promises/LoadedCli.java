@@ -29,13 +29,13 @@ final class LoadedCli implements AutoCloseable {
             }
         }
         loader = new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        call("dev.quorumgate.app.logging.Logging", "silence", List.of());
+        invokeStatic("dev.quorumgate.app.logging.Logging", "silence", List.of());
     }
 
     Cli.Result run(String... arguments) throws ReflectiveOperationException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        Object exitCode = call(
+        Object exitCode = invokeStatic(
                 "dev.quorumgate.admin.cli.Cli",
                 "run",
                 List.of(List.class, PrintWriter.class, PrintWriter.class),
@@ -47,24 +47,24 @@ final class LoadedCli implements AutoCloseable {
 
     /** Returns the output of {@code quorumgate help}. */
     String usage() throws ReflectiveOperationException {
-        return (String) call("dev.quorumgate.admin.cli.Cli", "usage", List.of());
+        return (String) invokeStatic("dev.quorumgate.admin.cli.Cli", "usage", List.of());
     }
 
     String sharedFlags() throws ReflectiveOperationException {
-        return (String) call("dev.quorumgate.admin.cli.Cli", "sharedFlags", List.of());
+        return (String) invokeStatic("dev.quorumgate.admin.cli.Cli", "sharedFlags", List.of());
     }
 
-    private Object call(String type, String method, List<Class<?>> parameters, Object... arguments)
+    private Object invokeStatic(String type, String method, List<Class<?>> parameters, Object... arguments)
             throws ReflectiveOperationException {
         Thread thread = Thread.currentThread();
-        ClassLoader usual = thread.getContextClassLoader();
+        ClassLoader previousLoader = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
         try {
             return loader.loadClass(type)
                     .getMethod(method, parameters.toArray(Class<?>[]::new))
                     .invoke(null, arguments);
         } finally {
-            thread.setContextClassLoader(usual);
+            thread.setContextClassLoader(previousLoader);
         }
     }
 

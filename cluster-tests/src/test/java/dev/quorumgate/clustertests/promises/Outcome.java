@@ -8,22 +8,22 @@ import java.util.Set;
  * A build's response to an HTTP request or CLI command.
  *
  * @param code the HTTP status or exit code
- * @param isPromised true if later builds must respond the same way; false for a rejected request or a CLI usage error,
+ * @param mustStayCompatible true if later builds must respond the same way; false for a rejected request or a CLI usage error,
  *     whose input later builds may accept
  * @param fields the field paths of the JSON response, as extracted by {@link JsonFields}
  */
-record Outcome(int code, boolean isTaken, boolean isPromised, Set<String> fields, String text) {
-    private static final int WRONG_COMMAND_LINE = 2;
-    private static final int SHOWN_MAX = 300;
+record Outcome(int code, boolean isAccepted, boolean mustStayCompatible, Set<String> fields, String text) {
+    private static final int USAGE_EXIT_CODE = 2;
+    private static final int PRINTED_CHARS_MAX = 300;
 
     static Outcome of(Reply reply) {
-        String text = reply.content().toStringUtf8();
+        String text = reply.decompressedBody().toStringUtf8();
         // OTLP reports rejected data points with status 200.
-        boolean isTaken = reply.status() >= 200 && reply.status() < 400 && !text.contains("\"rejectedDataPoints\"");
+        boolean isAccepted = reply.status() >= 200 && reply.status() < 400 && !text.contains("\"rejectedDataPoints\"");
         return new Outcome(
                 reply.status(),
-                isTaken,
-                isTaken,
+                isAccepted,
+                isAccepted,
                 reply.header("Content-Type").contains("json") ? JsonFields.of(text) : Set.of(),
                 text);
     }
@@ -31,16 +31,16 @@ record Outcome(int code, boolean isTaken, boolean isPromised, Set<String> fields
     static Outcome of(Cli.Result result) {
         int code = result.exitCode();
         return new Outcome(
-                code, code == 0, code != WRONG_COMMAND_LINE, JsonFields.of(result.out()), result.err() + result.out());
+                code, code == 0, code != USAGE_EXIT_CODE, JsonFields.of(result.out()), result.err() + result.out());
     }
 
-    boolean endsLike(Outcome other) {
-        return code == other.code && isTaken == other.isTaken;
+    boolean hasSameStatus(Outcome other) {
+        return code == other.code && isAccepted == other.isAccepted;
     }
 
     @Override
     public String toString() {
         String line = text.replaceAll("\\s+", " ");
-        return code + " " + line.substring(0, Math.min(line.length(), SHOWN_MAX));
+        return code + " " + line.substring(0, Math.min(line.length(), PRINTED_CHARS_MAX));
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: this build is backward compatible with earlier builds. It accepts every request that they accepted, stores the
- * same series, and removes no JSON field, command, flag or metric. {@link Correction} lists the exceptions.
+ * same series, and removes no JSON field, command, flag or metric. {@link IntendedChange} lists the exceptions.
  *
  * <p>Method: a node of each build receives the same random actions. {@code -Dpromises.seed=7} selects a different seed.
  */
@@ -33,46 +33,46 @@ class PromisesTest {
     static final String FORMAT_10 = "98b25ce8";
 
     private static final long SEED = Long.parseLong(System.getProperty("promises.seed", "1"));
-    private static final int TAKEN_MIN = 50;
-    private static final int SHOWN_MAX = 10;
+    private static final int ACCEPTED_MIN = 50;
+    private static final int REPORTED_FAILURES_MAX = 10;
 
     private final SoftAssertions softly = new SoftAssertions();
 
     @ParameterizedTest
     @ValueSource(strings = {FORMAT_7, FORMAT_8, FORMAT_9, FORMAT_10})
-    void whatWorkedKeepsWorking(String revision, TestRun run) throws Exception {
+    void apiAndCliStayCompatibleWithOlderBuild(String revision, TestRun run) throws Exception {
         OlderBuild build = OlderBuild.of(revision);
         Installation older = Installation.start(run, "older", build, build.classPath());
         Installation current = Installation.start(run, "current", Program.QUORUMGATE, Build.nodeClassPath());
-        Comparison comparison = new Comparison(revision, older, current);
+        BuildComparison comparison = new BuildComparison(revision, older, current);
         String title = revision + " with -Dpromises.seed=" + SEED;
 
         try {
-            comparison.play(Tour.errors());
-            softly.assertThat(comparison.play(Tour.actions()).stream()
-                            .filter(step -> step.older().isTaken())
+            comparison.runSequence(NodeWideActions.failingActions());
+            softly.assertThat(comparison.runSequence(NodeWideActions.successfulActions()).stream()
+                            .filter(step -> step.older().isAccepted())
                             .count())
                     .as("taken actions of the tour")
-                    .isEqualTo(Tour.actions().size());
-            checkNames(
-                    OfferedNames.ofMetrics(older),
-                    OfferedNames.ofMetrics(current),
+                    .isEqualTo(NodeWideActions.successfulActions().size());
+            checkNoNamesRemoved(
+                    PublicApiNames.listMetricNames(older),
+                    PublicApiNames.listMetricNames(current),
                     "quorumgate_build_info gauge",
                     "quorumgate_build_info{version}");
-            for (Supplier<List<Action>> episode : new Episodes(SEED).all()) {
-                comparison.play(episode.get());
+            for (Supplier<List<Action>> sequence : new ActionSequences(SEED).generateAll()) {
+                comparison.runSequence(sequence.get());
             }
         } catch (IOException | IllegalStateException e) {
             throw new AssertionError(title + ": " + e.getMessage(), e);
         }
-        checkNames(
-                OfferedNames.inHelp(older),
-                OfferedNames.inHelp(current),
+        checkNoNamesRemoved(
+                PublicApiNames.listCliNames(older),
+                PublicApiNames.listCliNames(current),
                 "serve --storage.path",
                 "serve QUORUMGATE_STORAGE_PATH",
                 "status -o",
                 "group delete-series --match");
-        checkActions(comparison, title, run);
+        checkActionsCompatible(comparison, title, run);
         softly.assertAll();
     }
 
@@ -80,26 +80,26 @@ class PromisesTest {
      * Checks that the current build has all public names of the older build. The examples verify that the names were
      * really extracted.
      */
-    private void checkNames(Set<String> older, Set<String> current, String... examples) {
+    private void checkNoNamesRemoved(Set<String> older, Set<String> current, String... examples) {
         softly.assertThat(older).contains(examples);
-        softly.assertThat(Step.without(older, current))
+        softly.assertThat(ComparisonStep.difference(older, current))
                 .as("names that are gone")
                 .isEmpty();
     }
 
-    private void checkActions(Comparison comparison, String title, TestRun run) {
-        List<String> breaks = comparison.breaks();
-        run.note(title + ": taken " + comparison.taken() + ", corrected " + comparison.corrected());
-        breaks.forEach(run::note);
-        softly.assertThat(breaks.size())
+    private void checkActionsCompatible(BuildComparison comparison, String title, TestRun run) {
+        List<String> incompatibilities = comparison.incompatibilities();
+        run.logNote(title + ": taken " + comparison.acceptedCounts() + ", corrected " + comparison.intendedChangeCounts());
+        incompatibilities.forEach(run::logNote);
+        softly.assertThat(incompatibilities.size())
                 .as(
                         "broken promises of %s; the notes have all:%n%s%n",
-                        title, breaks.stream().limit(SHOWN_MAX).collect(Collectors.joining("\n")))
+                        title, incompatibilities.stream().limit(REPORTED_FAILURES_MAX).collect(Collectors.joining("\n")))
                 .isZero();
-        for (Kind kind : Kind.values()) {
-            softly.assertThat(comparison.taken().getOrDefault(kind, 0))
+        for (ActionKind kind : ActionKind.values()) {
+            softly.assertThat(comparison.acceptedCounts().getOrDefault(kind, 0))
                     .as("%s: taken of the kind %s", title, kind)
-                    .isGreaterThanOrEqualTo(TAKEN_MIN);
+                    .isGreaterThanOrEqualTo(ACCEPTED_MIN);
         }
     }
 }

@@ -22,26 +22,26 @@ final class PushedSeries {
             "Accept: application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
     private static final Pattern TIME = Pattern.compile("(?s)^((?:push|quorumgate)_\\w*time_seconds\\{.*) (?!0$)\\S+$");
     private static final Pattern DURATION = Pattern.compile("(?s)^(quorumgate_\\w*duration_seconds\\{.*) \\S+$");
-    private static final Pattern OWN_COMMENT = Pattern.compile("# \\w+ (push|quorumgate)_.*");
+    private static final Pattern BUILT_IN_METRIC_COMMENT = Pattern.compile("# \\w+ (push|quorumgate)_.*");
     private static final Pattern CREATED = Pattern.compile("created_timestamp \\{[^}]*}");
 
     private PushedSeries() {}
 
-    static Set<String> of(Installation installation) throws IOException {
+    static Set<String> scrape(Installation installation) throws IOException {
         Set<String> lines = new TreeSet<>();
-        String text = installation.require(Request.of("GET", SCRAPE)).text();
+        String text = installation.sendChecked(Request.of("GET", SCRAPE)).text();
         // A label may contain a carriage return.
         Stream.of(text.split("\n"))
                 .filter(line -> !line.isEmpty())
-                .filter(OWN_COMMENT.asMatchPredicate().negate())
+                .filter(BUILT_IN_METRIC_COMMENT.asMatchPredicate().negate())
                 .map(line -> TIME.matcher(line).replaceFirst("$1 TIME"))
                 .map(line -> DURATION.matcher(line).replaceFirst("$1 DURATION"))
                 .forEach(lines::add);
         if (text.contains(" histogram\n") || text.contains(" counter\n")) {
-            addMessages(
+            addProtobufSeries(
                     installation
-                            .require(Request.of("GET", SCRAPE, PROTOBUF))
-                            .content()
+                            .sendChecked(Request.of("GET", SCRAPE, PROTOBUF))
+                            .decompressedBody()
                             .newInput(),
                     lines);
         }
@@ -52,7 +52,7 @@ final class PushedSeries {
      * Adds the counters and histograms of a protobuf scrape, because the text format lacks native buckets and
      * exemplars. Omits unknown fields, because totals store timestamps in an unknown field.
      */
-    private static void addMessages(InputStream scrape, Set<String> lines) throws IOException {
+    private static void addProtobufSeries(InputStream scrape, Set<String> lines) throws IOException {
         while (scrape.available() > 0) {
             MetricFamily family =
                     DiscardUnknownFieldsParser.wrap(MetricFamily.parser()).parseDelimitedFrom(scrape);

@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.promises;
 
-import dev.quorumgate.differential.random.Chance;
+import dev.quorumgate.differential.random.SeededRandom;
 import dev.quorumgate.differential.wire.Request;
 import java.util.concurrent.TimeUnit;
 
@@ -9,74 +9,74 @@ import java.util.concurrent.TimeUnit;
  * processes.
  */
 final class RandomExports {
-    private final Chance chance;
+    private final SeededRandom random;
     private final String job;
     private final long startNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
 
     /** The number of exports generated so far, from which timestamps and cumulative values are derived. */
-    private int sent;
+    private int exportCount;
 
-    RandomExports(Chance chance, String job) {
-        this.chance = chance;
+    RandomExports(SeededRandom random, String job) {
+        this.random = random;
         this.job = job;
     }
 
     Action next() {
-        sent++;
+        exportCount++;
         String resource = String.join(
                 ",",
-                attribute("service.name", job),
-                attribute("service.instance.id", chance.of("p1", "p2")),
-                attribute("host.name", "h1"));
+                attributeJson("service.name", job),
+                attributeJson("service.instance.id", random.pick("p1", "p2")),
+                attributeJson("host.name", "h1"));
         String body = "{'resourceMetrics':[{'resource':{'attributes':[%s]},'scopeMetrics':[{'metrics':[%s]}]}]}"
-                .formatted(resource, metric());
+                .formatted(resource, randomMetric());
         return new Action.Http(
-                Kind.EXPORT,
+                ActionKind.EXPORT,
                 Request.post(
-                        chance.of("/v1/metrics", "/api/v1/otlp/v1/metrics"),
+                        random.pick("/v1/metrics", "/api/v1/otlp/v1/metrics"),
                         body.replace("'", "\""),
                         "Content-Type: application/json"));
     }
 
-    private String metric() {
-        boolean isDelta = chance.oneIn(2);
+    private String randomMetric() {
+        boolean isDelta = random.oneIn(2);
         String temporality = "'aggregationTemporality':" + (isDelta ? 1 : 2) + ",";
         String kind = isDelta ? ".delta" : ".cumulative";
-        String number = chance.of("'asInt':" + sent, "'asInt':'" + sent + "'", "'asDouble':" + sent + ".5");
-        String totals = "'count':%d,'sum':%d,".formatted(sent + 1, 3 * sent);
-        String buckets = "'bucketCounts':[%d,1]".formatted(sent);
-        return switch (chance.below(7)) {
-            case 0 -> metric("queue.size", "gauge", "", number);
-            case 1 -> metric("open" + kind, "sum", temporality, number);
-            case 2 -> metric("latency" + kind, "histogram", temporality, totals + buckets + ",'explicitBounds':[5]");
+        String number = random.pick("'asInt':" + exportCount, "'asInt':'" + exportCount + "'", "'asDouble':" + exportCount + ".5");
+        String totals = "'count':%d,'sum':%d,".formatted(exportCount + 1, 3 * exportCount);
+        String buckets = "'bucketCounts':[%d,1]".formatted(exportCount);
+        return switch (random.nextInt(7)) {
+            case 0 -> metricJson("queue.size", "gauge", "", number);
+            case 1 -> metricJson("open" + kind, "sum", temporality, number);
+            case 2 -> metricJson("latency" + kind, "histogram", temporality, totals + buckets + ",'explicitBounds':[5]");
             case 3 ->
-                metric(
+                metricJson(
                         "size" + kind,
                         "exponentialHistogram",
                         temporality,
-                        totals + "'scale':" + chance.of("0", "3", "20") + ",'positive':{'offset':1," + buckets + "}");
-            case 4 -> metric("pause", "summary", "", totals + "'quantileValues':[{'quantile':0.5,'value':2}]");
+                        totals + "'scale':" + random.pick("0", "3", "20") + ",'positive':{'offset':1," + buckets + "}");
+            case 4 -> metricJson("pause", "summary", "", totals + "'quantileValues':[{'quantile':0.5,'value':2}]");
             default ->
-                metric(
-                        chance.of("sent", "sent", "2xx-replies", "system.io") + kind,
+                metricJson(
+                        random.pick("sent", "sent", "2xx-replies", "system.io") + kind,
                         "sum",
                         temporality + "'isMonotonic':true,",
                         number);
         };
     }
 
-    private String metric(String name, String type, String settings, String values) {
-        String unit = chance.oneIn(4) ? chance.of("ms", "s", "By", "1", "{row}", "By/s", "%") : "";
-        String attributes = chance.oneIn(4)
-                ? attribute(chance.of("http.method", "session", "1st", "job", "instance"), chance.of("a", "é", ""))
+    private String metricJson(String name, String type, String settings, String values) {
+        String unit = random.oneIn(4) ? random.pick("ms", "s", "By", "1", "{row}", "By/s", "%") : "";
+        String attributes = random.oneIn(4)
+                ? attributeJson(random.pick("http.method", "session", "1st", "job", "instance"), random.pick("a", "é", ""))
                 : "";
         String point = "'attributes':[%s],'startTimeUnixNano':'%d','timeUnixNano':'%d',%s"
-                .formatted(attributes, startNanos, startNanos + sent * 1_000_001L, values);
+                .formatted(attributes, startNanos, startNanos + exportCount * 1_000_001L, values);
         return "{'name':'%s','unit':'%s','description':'Text.','%s':{%s'dataPoints':[{%s}]}}"
                 .formatted(name, unit, type, settings, point);
     }
 
-    private static String attribute(String key, String value) {
+    private static String attributeJson(String key, String value) {
         return "{'key':'%s','value':{'stringValue':'%s'}}".formatted(key, value);
     }
 }

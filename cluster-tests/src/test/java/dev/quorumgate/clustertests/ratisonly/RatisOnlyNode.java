@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * using only Ratis's built-in linearizable reads ({@code raft.server.read.option=LINEARIZABLE}).
  */
 public final class RatisOnlyNode {
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 2;
 
     private final RaftServer server;
     private final RaftGroupId groupId;
@@ -62,18 +62,18 @@ public final class RatisOnlyNode {
     public static void main(String[] arguments) throws IOException {
         ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
         List<RaftPeer> peers = Arrays.stream(
-                        flag(arguments, "cluster.initial-members").split(",", -1))
-                .map(RatisOnlyNode::peer)
+                        flagValue(arguments, "cluster.initial-members").split(",", -1))
+                .map(RatisOnlyNode::parsePeer)
                 .toList();
-        RaftPeerId self = RaftPeerId.valueOf(flag(arguments, "cluster.node-id"));
-        RaftPeer own = peers.stream()
+        RaftPeerId self = RaftPeerId.valueOf(flagValue(arguments, "cluster.node-id"));
+        RaftPeer localPeer = peers.stream()
                 .filter(peer -> peer.getId().equals(self))
                 .findFirst()
                 .orElseThrow();
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.valueOf(UUID.nameUUIDFromBytes("ratis only".getBytes(StandardCharsets.UTF_8))), peers);
-        RaftProperties properties = properties(
-                own, Path.of(flag(arguments, "storage.path")), millis(flag(arguments, "raft.election-timeout")));
+        RaftProperties properties = buildProperties(
+                localPeer, Path.of(flagValue(arguments, "storage.path")), parseMillis(flagValue(arguments, "raft.election-timeout")));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(group)
@@ -82,19 +82,19 @@ public final class RatisOnlyNode {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         server.start();
-        new RatisOnlyNode(server, group, properties).listen(flag(arguments, "web.listen-address"));
+        new RatisOnlyNode(server, group, properties).listen(flagValue(arguments, "web.listen-address"));
     }
 
-    private static String flag(String[] arguments, String name) {
-        String begin = "--" + name + "=";
+    private static String flagValue(String[] arguments, String name) {
+        String prefix = "--" + name + "=";
         return Arrays.stream(arguments)
-                .filter(argument -> argument.startsWith(begin))
-                .map(argument -> argument.substring(begin.length()))
+                .filter(argument -> argument.startsWith(prefix))
+                .map(argument -> argument.substring(prefix.length()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("needs " + begin));
+                .orElseThrow(() -> new IllegalArgumentException("needs " + prefix));
     }
 
-    private static RaftPeer peer(String member) {
+    private static RaftPeer parsePeer(String member) {
         String[] parts = member.split("[=:]", -1);
         return RaftPeer.newBuilder()
                 .setId(parts[0])
@@ -102,7 +102,7 @@ public final class RatisOnlyNode {
                 .build();
     }
 
-    private static RaftProperties properties(RaftPeer self, Path storage, long electionTimeoutMillis) {
+    private static RaftProperties buildProperties(RaftPeer self, Path storage, long electionTimeoutMillis) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(storage.resolve("raft").toFile()));
@@ -123,7 +123,7 @@ public final class RatisOnlyNode {
         return properties;
     }
 
-    private static long millis(String text) {
+    private static long parseMillis(String text) {
         return Long.parseLong(text.substring(0, text.length() - "ms".length()));
     }
 
@@ -140,29 +140,29 @@ public final class RatisOnlyNode {
     private void handle(HttpExchange exchange) throws IOException {
         try {
             switch (exchange.getRequestURI().getPath()) {
-                case "/-/leader" -> answer(exchange, leads() ? 200 : 503, "");
-                case "/-/ready" -> answer(exchange, 200, read());
-                case "/metrics" -> answer(exchange, 200, read());
+                case "/-/leader" -> respond(exchange, isReadyLeader() ? 200 : 503, "");
+                case "/-/ready" -> respond(exchange, 200, read());
+                case "/metrics" -> respond(exchange, 200, read());
                 default -> {
                     write(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8).strip());
-                    answer(exchange, 200, "");
+                    respond(exchange, 200, "");
                 }
             }
         } catch (IOException | ExecutionException | TimeoutException e) {
-            answer(exchange, 503, String.valueOf(e));
+            respond(exchange, 503, String.valueOf(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean leads() throws IOException {
+    private boolean isReadyLeader() throws IOException {
         DivisionInfo info = server.getDivision(groupId).getInfo();
         return info.isLeader() && info.isLeaderReady();
     }
 
     private void write(String sample) throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Message entry = Message.valueOf(sample);
-        RaftClientReply reply = leads()
+        RaftClientReply reply = isReadyLeader()
                 ? submit(entry, RaftClientRequest.writeRequestType())
                 : client.io().send(entry);
         if (!reply.isSuccess()) {
@@ -188,10 +188,10 @@ public final class RatisOnlyNode {
                 .setMessage(message)
                 .setType(type)
                 .build();
-        return server.submitClientRequestAsync(request).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return server.submitClientRequestAsync(request).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
         exchange.getResponseBody().write(body);

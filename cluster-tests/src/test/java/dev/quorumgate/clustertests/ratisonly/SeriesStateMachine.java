@@ -15,9 +15,9 @@ final class SeriesStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         String sample = entry.getStateMachineLogEntry().getLogData().toStringUtf8();
-        int blank = sample.lastIndexOf(' ');
+        int separator = sample.lastIndexOf(' ');
         synchronized (values) {
-            values.put(sample.substring(0, blank), sample.substring(blank + 1));
+            values.put(sample.substring(0, separator), sample.substring(separator + 1));
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);

@@ -13,7 +13,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -43,23 +43,23 @@ class BackupTest {
 
     @Tag("long")
     @Test
-    void aBackupMatchesItsIndexUnderLoad(TestRun run) throws Exception {
+    void backupUnderLoadMatchesStateAtItsLogIndex(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
-        load.awaitMore(100);
-        HashesByIndex served = HashesByIndex.watch(run, cluster);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
+        load.awaitMorePushes(100);
+        HashesByIndex served = HashesByIndex.startRecording(run, cluster);
 
         Path file = run.directory("backups").resolve("a.qgb");
         for (ClusterNode node : List.of(cluster.leader(), cluster.followers().get(0))) {
-            JsonObject saved = saveOneThatAScrapeHasMet(cluster.cli(), file, load, node, served);
+            JsonObject saved = saveBackupAtScrapedIndex(cluster.cli(), file, load, node, served);
             assertThat(saved.get("hash").getAsString())
                     .isEqualTo(served.hashes.get(saved.get("index").getAsLong()));
             assertThat(saved.get("node").getAsString()).isEqualTo(node.name());
         }
 
-        scenario.endAndCheck();
-        for (ClusterNode node : cluster.all()) {
+        scenario.stopAndVerify();
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.storage().resolve("raft/pins"))
                     .satisfiesAnyOf(
                             pins -> assertThat(pins).doesNotExist(),
@@ -69,22 +69,22 @@ class BackupTest {
 
     @Tag("long")
     @Test
-    void restoresToASingleNode(TestRun run) throws Exception {
+    void restoresClusterBackupToSingleNode(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Response before = filled(cluster);
+        Response before = populateAndScrape(cluster);
         Path file = run.directory("backups").resolve("a.qgb");
         JsonObject saved = cluster.cli()
-                .require("backup", "save", file.toString(), "-o", "json")
+                .runChecked("backup", "save", file.toString(), "-o", "json")
                 .json();
         assertThat(saved.get("hash").getAsString()).isEqualTo(before.header("Quorumgate-State-Hash"));
         Path storage = run.directory("backups").resolve("alone");
 
         JsonObject restored = cluster.cli()
-                .require("backup", "restore", file.toString(), "--storage.path=" + storage, "-o", "json")
+                .runChecked("backup", "restore", file.toString(), "--storage.path=" + storage, "-o", "json")
                 .json();
 
         NodeAddress address = NodeAddress.onLoopback();
-        NodeProcess alone = run.node(
+        NodeProcess singleNode = run.newNode(
                 "alone",
                 List.of(
                         "--storage.path=" + storage,
@@ -92,9 +92,9 @@ class BackupTest {
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
                         "--shutdown.delay=0s"));
-        alone.start();
+        singleNode.start();
         Gateway gateway = new Gateway(address.httpUri());
-        Waiting.until("the restored node is ready", gateway::isReady);
+        Await.until("the restored node is ready", gateway::isReady);
         assertThat(gateway.scrapePushed().text()).isEqualTo(before.text());
         assertThat(restored.get("new_cluster_id")).isNotEqualTo(restored.get("cluster_id"));
         assertThat(gateway.push("/job/later", "later 1\n").status()).isEqualTo(200);
@@ -102,20 +102,20 @@ class BackupTest {
 
     @Tag("long")
     @Test
-    void restoresToAllMembersAndRefusesTheOldOnes(TestRun run) throws Exception {
+    void restoresAllMembersAndRejectsOldDataDirectory(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        Response before = filled(cluster);
+        Response before = populateAndScrape(cluster);
         String file = run.directory("backups").resolve("a.qgb").toString();
         Cli cli = cluster.cli();
-        cli.require("backup", "save", file);
-        for (ClusterNode node : cluster.all()) {
+        cli.runChecked("backup", "save", file);
+        for (ClusterNode node : cluster.allNodes()) {
             node.process().stop();
         }
         ClusterNode third = cluster.node("n3");
-        Path old = run.directory("backups").resolve("old-n3");
-        Files.move(third.storage(), old);
+        Path oldStorage = run.directory("backups").resolve("old-n3");
+        Files.move(third.storage(), oldStorage);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             Directories.delete(node.storage());
             cluster.restore(node, Path.of(file));
         }
@@ -128,7 +128,7 @@ class BackupTest {
         third.process().stop();
         Path restored = run.directory("backups").resolve("restored-n3");
         Files.move(third.storage(), restored);
-        Files.move(old, third.storage());
+        Files.move(oldStorage, third.storage());
         third.start();
         assertThat(third.process().awaitExit()).isEqualTo(1);
         assertThat(String.join("\n", third.log().lastLines(1))).contains("copied or restored from an earlier cluster");
@@ -150,17 +150,17 @@ class BackupTest {
 
     @Tag("long")
     @Test
-    void describesABackupInEachFormat(TestRun run) throws Exception {
+    void backupCommandsSupportOutputFormatsAndExitCodes(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
-        filled(cluster);
+        populateAndScrape(cluster);
         Cli cli = cluster.cli();
         Path file = run.directory("backups").resolve("a.qgb");
         String name = file.toString();
 
-        Cli.Result table = cli.require("backup", "save", name);
+        Cli.Result table = cli.runChecked("backup", "save", name);
         assertThat(table.out()).contains("index ", "groups ", "hash ");
-        assertThat(cli.require("backup", "inspect", name, "-o", "yaml").out()).contains("cluster_id: ", "sha256: ");
-        assertThat(cli.require("backup", "verify", name, "-o", "json")
+        assertThat(cli.runChecked("backup", "inspect", name, "-o", "yaml").out()).contains("cluster_id: ", "sha256: ");
+        assertThat(cli.runChecked("backup", "verify", name, "-o", "json")
                         .json()
                         .get("intact")
                         .getAsBoolean())
@@ -191,26 +191,26 @@ class BackupTest {
         bytes[bytes.length - 60] ^= 1;
         Files.write(file, bytes);
         for (String command : List.of("inspect", "verify")) {
-            Cli.Result damaged = cli.run("backup", command, name);
-            assertThat(damaged.exitCode()).isEqualTo(1);
-            assertThat(damaged.err()).contains("the backup is damaged: the frame at byte ");
-            assertThat(damaged.out()).isEmpty();
+            Cli.Result result = cli.run("backup", command, name);
+            assertThat(result.exitCode()).isEqualTo(1);
+            assertThat(result.err()).contains("the backup is damaged: the frame at byte ");
+            assertThat(result.out()).isEmpty();
         }
     }
 
     @Tag("long")
     @Test
-    void backsUpANonVotingMember(TestRun run) throws Exception {
+    void backsUpFromNonVoter(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
-        Response before = filled(cluster);
+        Response before = populateAndScrape(cluster);
         Cli cli = cluster.cli(); // uses only n1: a joining node knows no leader
-        ClusterNode coming = cluster.join("n2");
-        coming.start();
-        String spelled = coming.address().raft() + ":" + coming.address().adminPort();
-        cli.require("member", "add", "n2=" + spelled, "--wait=30s");
-        TestCluster.awaitReady(coming);
+        ClusterNode joining = cluster.addJoiningNode("n2");
+        joining.start();
+        String memberAddress = joining.address().raft() + ":" + joining.address().adminPort();
+        cli.runChecked("member", "add", "n2=" + memberAddress, "--wait=30s");
+        TestCluster.awaitReady(joining);
 
-        JsonObject saved = cli.require(
+        JsonObject saved = cli.runChecked(
                         "backup",
                         "save",
                         run.directory("backups").resolve("a.qgb").toString(),
@@ -229,9 +229,9 @@ class BackupTest {
 
     @Tag("long")
     @Test
-    void isMarkedStaleWithoutAMajorityOrRefused(TestRun run) throws Exception {
+    void backupWithoutQuorumRequiresAllowStale(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--scrape.timeout=2s").start();
-        Response before = filled(cluster);
+        Response before = populateAndScrape(cluster);
         cluster.node("n1").kill();
         cluster.node("n2").kill();
         Path file = run.directory("backups").resolve("a.qgb");
@@ -242,35 +242,35 @@ class BackupTest {
         assertThat(file).doesNotExist();
 
         JsonObject stale = cluster.cli()
-                .require("backup", "save", file.toString(), "--allow-stale", "-o", "json")
+                .runChecked("backup", "save", file.toString(), "--allow-stale", "-o", "json")
                 .json();
         assertThat(stale.get("hash").getAsString()).isEqualTo(before.header("Quorumgate-State-Hash"));
     }
 
-    private static JsonObject saveOneThatAScrapeHasMet(
-            Cli cli, Path file, PushLoad load, ClusterNode from, HashesByIndex served) throws Exception {
+    private static JsonObject saveBackupAtScrapedIndex(
+            Cli cli, Path file, PushLoad load, ClusterNode source, HashesByIndex served) throws Exception {
         for (int i = 1; i < ATTEMPTS; i++) {
-            JsonObject saved = save(cli, file, from);
+            JsonObject saved = saveBackup(cli, file, source);
             if (served.hashes.containsKey(saved.get("index").getAsLong())) {
                 return saved;
             }
         }
         load.pause();
-        JsonObject saved = save(cli, file, from);
-        Waiting.until(
+        JsonObject saved = saveBackup(cli, file, source);
+        Await.until(
                 "a scrape has met the index of a backup",
                 () -> served.hashes.containsKey(saved.get("index").getAsLong()));
         load.resume();
         return saved;
     }
 
-    private static JsonObject save(Cli cli, Path file, ClusterNode from) throws Exception {
-        return cli.require("backup", "save", file.toString(), "--from", from.name(), "--overwrite", "-o", "json")
+    private static JsonObject saveBackup(Cli cli, Path file, ClusterNode source) throws Exception {
+        return cli.runChecked("backup", "save", file.toString(), "--from", source.name(), "--overwrite", "-o", "json")
                 .json();
     }
 
     /** Pushes metrics of several types, and returns the scrape. */
-    private static Response filled(TestCluster cluster) throws Exception {
+    private static Response populateAndScrape(TestCluster cluster) throws Exception {
         Gateway gateway = cluster.leader().gateway();
         for (int i = 0; i < 30; i++) {
             String body = "# HELP m of " + i + "\n# TYPE m gauge\nm{a=\"" + i + "\"} " + i
@@ -285,26 +285,26 @@ class BackupTest {
     /** Continuously scrapes all nodes, and records the reported state hashes by log index. */
     private static final class HashesByIndex {
         private final Map<Long, String> hashes = new ConcurrentHashMap<>();
-        private final AtomicBoolean ended = new AtomicBoolean();
+        private final AtomicBoolean stopped = new AtomicBoolean();
 
-        static HashesByIndex watch(TestRun run, TestCluster cluster) {
-            HashesByIndex watch = new HashesByIndex();
-            List<Thread> threads = cluster.all().stream()
-                    .map(node -> new Thread(() -> watch.scrape(node.gateway()), "hashes-of-" + node))
+        static HashesByIndex startRecording(TestRun run, TestCluster cluster) {
+            HashesByIndex recorder = new HashesByIndex();
+            List<Thread> threads = cluster.allNodes().stream()
+                    .map(node -> new Thread(() -> recorder.scrapeUntilStopped(node.gateway()), "hashes-of-" + node))
                     .toList();
             threads.forEach(Thread::start);
-            run.atEnd(() -> {
-                watch.ended.set(true);
+            run.addCleanup(() -> {
+                recorder.stopped.set(true);
                 for (Thread thread : threads) {
                     thread.join();
                 }
             });
-            return watch;
+            return recorder;
         }
 
-        private void scrape(Gateway gateway) {
+        private void scrapeUntilStopped(Gateway gateway) {
             try {
-                while (!ended.get()) {
+                while (!stopped.get()) {
                     Response response = gateway.scrapePushed();
                     if (response.status() == 200) {
                         hashes.put(

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,32 +35,32 @@ class FsyncTest {
     private static final Pattern TEMPORARY = Pattern.compile(".*\\.(next|part|unfinished)");
 
     @Test
-    void aPushWaitsForItsFsync(TestRun run) throws Exception {
+    void pushWaitsForFsync(TestRun run) throws Exception {
         FaultyDisks disks = FaultyDisks.create(run);
         ClusterNode node = run.cluster()
                 .flags(SHORT_TIMEOUT)
-                .prefixOf("n1", disks.prefix("n1"))
+                .commandPrefix("n1", disks.commandPrefix("n1"))
                 .startSingle("n1");
 
-        assertPushWaitsFor(List.of(node), node, disks);
+        assertPushWaitsForFsync(List.of(node), node, disks);
     }
 
     @Tag("long")
     @Test
-    void aPushWaitsForTheFsyncOfAQuorum(TestRun run) throws Exception {
+    void pushWaitsForFsyncOnQuorum(TestRun run) throws Exception {
         FaultyDisks disks = FaultyDisks.create(run);
-        TestCluster cluster = disks.under(run.cluster())
-                .flags(SHORT_TIMEOUT, TestCluster.NO_ELECTION)
+        TestCluster cluster = disks.installIn(run.cluster())
+                .flags(SHORT_TIMEOUT, TestCluster.LONG_ELECTION_TIMEOUT)
                 .start();
 
-        for (ClusterNode healthy : cluster.all()) {
-            assertPushWaitsFor(cluster.except(healthy), cluster.leader(), disks);
+        for (ClusterNode healthy : cluster.allNodes()) {
+            assertPushWaitsForFsync(cluster.nodesExcept(healthy), cluster.leader(), disks);
         }
     }
 
-    private static void assertPushWaitsFor(List<ClusterNode> hanging, ClusterNode target, FaultyDisks disks)
+    private static void assertPushWaitsForFsync(List<ClusterNode> hanging, ClusterNode target, FaultyDisks disks)
             throws Exception {
-        Waiting.until(
+        Await.until(
                 "a push is stored",
                 () -> target.gateway().push("/job/a", "m 1\n").status() == 200);
         for (ClusterNode node : hanging) {
@@ -75,8 +75,8 @@ class FsyncTest {
     }
 
     @Test
-    void syncsEachFileBeforeItsRenameAndTheDirectoryAfterwards(TestRun run) throws Exception {
-        assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
+    void syncsFileBeforeRenameAndDirectoryAfterRename(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("strace"), "skipped: the program 'strace' is missing");
         Path traces = run.directory("traces");
         Path backups = run.directory("backups");
         List<String> tracer = List.of(
@@ -91,7 +91,7 @@ class FsyncTest {
                 "-o" + traces.resolve("thread"));
         TestCluster cluster = run.cluster()
                 .nodes(1)
-                .prefixOf("n1", tracer)
+                .commandPrefix("n1", tracer)
                 .flags("--backup.path=" + backups)
                 .start();
         ClusterNode node = cluster.node("n1");
@@ -99,28 +99,28 @@ class FsyncTest {
 
         List<String> save = new ArrayList<>(tracer);
         save.addAll(cluster.cli()
-                .command(
+                .buildCommand(
                         "backup",
                         "save",
                         run.directory("saved") + "/manual.qgb",
                         "--endpoints=" + node.address().admin(),
                         "--timeout=" + Cli.TIMEOUT));
-        Shell.require(save);
-        Waiting.until(
+        Shell.runChecked(save);
+        Await.until(
                 "a scheduled backup exists",
-                () -> Directories.filesBelow(backups).toString().contains(".qgb"));
+                () -> Directories.listRecursively(backups).toString().contains(".qgb"));
         assertThat(node.process().stop()).isZero();
 
         List<String> renamed = new ArrayList<>();
-        for (Path thread : Directories.filesBelow(traces)) {
-            renamed.addAll(checkRenames(Files.readAllLines(thread)));
+        for (Path thread : Directories.listRecursively(traces)) {
+            renamed.addAll(assertRenamesAreSynced(Files.readAllLines(thread)));
         }
-        run.note("renamed: " + renamed);
+        run.logNote("renamed: " + renamed);
         assertThat(renamed).contains("raft-meta", "manual.qgb").anyMatch(name -> name.startsWith("snapshot."));
     }
 
     /** Checks the system calls of one thread, and returns the new names of its temporary files. */
-    private static List<String> checkRenames(List<String> calls) {
+    private static List<String> assertRenamesAreSynced(List<String> calls) {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
             Matcher rename = RENAME.matcher(calls.get(i));

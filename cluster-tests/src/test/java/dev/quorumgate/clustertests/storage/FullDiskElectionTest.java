@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +27,13 @@ class FullDiskElectionTest {
     private static final int DISK_MEGABYTES = 128;
 
     @Test
-    void theClusterServesAgainWhenThereIsSpace(TestRun run) throws Exception {
+    void clusterRecoversOnceSpaceIsFreed(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--storage.reserve=24MiB").build();
-        SmallDisk disk = SmallDisk.sharedBy(run, cluster.all(), DISK_MEGABYTES);
+        SmallDisk disk = SmallDisk.mountShared(run, cluster.allNodes(), DISK_MEGABYTES);
         cluster.startAll();
         cluster.awaitAllReady();
         ClusterNode leader = cluster.leader();
-        List<ClusterNode> others = cluster.except(leader);
+        List<ClusterNode> others = cluster.nodesExcept(leader);
         Cli cli = Cli.of(run, List.of(others.get(0).address().admin()));
         assertThat(leader.gateway().push("/job/before", "m 1\n").status()).isEqualTo(200);
         cluster.awaitEqualStates();
@@ -42,22 +42,22 @@ class FullDiskElectionTest {
         leader.process().pause();
 
         for (ClusterNode node : others) {
-            Waiting.until(
+            Await.until(
                     node + " is not healthy",
                     () -> node.gateway().get("/-/healthy").status() == 503);
             assertThat(node.gateway().get("/-/healthy?scope=process").status()).isEqualTo(200);
-            assertThat(vote(node)).content().contains("term=");
+            assertThat(findVoteFile(node)).content().contains("term=");
         }
-        assertThat(others).anyMatch(node -> node.log().says("cannot write term"));
-        assertThat(cli.require("status").out()).contains("NO_LEADER on " + others.get(1), "0 healthy");
+        assertThat(others).anyMatch(node -> node.log().contains("cannot write term"));
+        assertThat(cli.runChecked("status").out()).contains("NO_LEADER on " + others.get(1), "0 healthy");
         assertThat(cli.run("doctor").out()).contains("NO_LEADER");
         leader.process().resume();
 
         disk.free();
 
         cluster.awaitAllReady();
-        cluster.cli().require("health", "--wait=30s");
-        for (ClusterNode node : cluster.all()) {
+        cluster.cli().runChecked("health", "--wait=30s");
+        for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.gateway().push("/job/after", "m 1\n").status()).isEqualTo(200);
             assertThat(node.gateway().get("/-/healthy").status()).isEqualTo(200);
         }
@@ -66,28 +66,28 @@ class FullDiskElectionTest {
 
     /** Earlier versions could leave the vote file empty on a full disk. */
     @Test
-    void membersThatHaveLostTheirVotesStartAgain(TestRun run) throws Exception {
+    void membersRestartWithEmptyVoteFiles(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         assertThat(cluster.leader().gateway().push("/job/before", "m 1\n").status())
                 .isEqualTo(200);
 
-        restartWithoutVotes(cluster.followers().subList(0, 1), cluster);
-        restartWithoutVotes(cluster.all(), cluster);
+        restartWithEmptyVoteFiles(cluster.followers().subList(0, 1), cluster);
+        restartWithEmptyVoteFiles(cluster.allNodes(), cluster);
 
         assertThat(cluster.awaitEqualStates().text()).contains("job=\"before\"");
     }
 
-    private static void restartWithoutVotes(List<ClusterNode> nodes, TestCluster cluster) throws Exception {
+    private static void restartWithEmptyVoteFiles(List<ClusterNode> nodes, TestCluster cluster) throws Exception {
         for (ClusterNode node : nodes) {
             node.kill();
-            Files.write(vote(node), new byte[0]);
+            Files.write(findVoteFile(node), new byte[0]);
         }
         cluster.startAll();
         cluster.awaitAllReady();
-        assertThat(nodes).allMatch(node -> node.log().says("so that it cannot vote twice"));
+        assertThat(nodes).allMatch(node -> node.log().contains("so that it cannot vote twice"));
     }
 
-    private static Path vote(ClusterNode node) throws Exception {
-        return DamagedFiles.newest(node.storage().resolve("raft"), "raft-meta");
+    private static Path findVoteFile(ClusterNode node) throws Exception {
+        return FileCorruption.findNewestFile(node.storage().resolve("raft"), "raft-meta");
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +24,12 @@ class LogDiskTest {
 
     @Tag("long")
     @Test
-    void restartsAndBacksUpANode(TestRun run) throws Exception {
+    void restartsAndBacksUpWithLogOnSeparateDisk(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().nodes(1).flags("--storage.reserve=24MiB").build();
         ClusterNode node = cluster.node("n1");
         Path raft = Files.createDirectories(node.storage().resolve("raft"));
-        SmallDisk disk = SmallDisk.at(run, node, raft, MEGABYTES);
+        SmallDisk disk = SmallDisk.mountAt(run, node, raft, MEGABYTES);
         Files.createDirectory(raft.resolve("lost+found"));
         node.start();
         TestCluster.awaitReady(node);
@@ -42,11 +42,11 @@ class LogDiskTest {
         TestCluster.awaitReady(node);
         assertThat(node.gateway().scrapePushed().text()).isEqualTo(stored);
         Path backup = run.directory("backups").resolve("backup");
-        cluster.cli().require("backup", "save", backup.toString());
+        cluster.cli().runChecked("backup", "save", backup.toString());
         disk.fill();
-        Waiting.until(
+        Await.until(
                 "pushes are refused",
                 () -> node.gateway().push("/job/b", "m 1\n").status() == 507);
-        node.log().awaitSaying("are free on the disk of '" + raft + "'");
+        node.log().awaitMessage("are free on the disk of '" + raft + "'");
     }
 }

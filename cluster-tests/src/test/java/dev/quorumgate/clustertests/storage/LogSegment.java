@@ -19,30 +19,30 @@ public final class LogSegment {
 
     /** Returns a copy of the segment with its last entry modified. The entry's serialized size must not change. */
     public static byte[] withLastEntry(byte[] segment, UnaryOperator<LogEntryProto> change) throws IOException {
-        int last = -1;
-        for (int at = HEADER_BYTES;
-                at < segment.length && segment[at] != 0;
-                at += length(segment, at) + Integer.BYTES) {
-            last = at;
+        int lastOffset = -1;
+        for (int offset = HEADER_BYTES;
+                offset < segment.length && segment[offset] != 0;
+                offset += readEntryLength(segment, offset) + Integer.BYTES) {
+            lastOffset = offset;
         }
-        int length = length(segment, last);
-        int size = CodedInputStream.newInstance(segment, last, length).readRawVarint32();
+        int length = readEntryLength(segment, lastOffset);
+        int size = CodedInputStream.newInstance(segment, lastOffset, length).readRawVarint32();
         LogEntryProto entry =
-                change.apply(LogEntryProto.parseFrom(ByteBuffer.wrap(segment, last + length - size, size)));
+                change.apply(LogEntryProto.parseFrom(ByteBuffer.wrap(segment, lastOffset + length - size, size)));
         byte[] changed = segment.clone();
-        CodedOutputStream out = CodedOutputStream.newInstance(changed, last, length);
+        CodedOutputStream out = CodedOutputStream.newInstance(changed, lastOffset, length);
         out.writeUInt32NoTag(entry.getSerializedSize());
         entry.writeTo(out);
         out.checkNoSpaceLeft();
         CRC32C checksum = new CRC32C();
-        checksum.update(changed, last, length);
-        ByteBuffer.wrap(changed).putInt(last + length, (int) checksum.getValue());
+        checksum.update(changed, lastOffset, length);
+        ByteBuffer.wrap(changed).putInt(lastOffset + length, (int) checksum.getValue());
         return changed;
     }
 
     /** Returns the length of the entry at an offset, including its size prefix but not its checksum. */
-    private static int length(byte[] segment, int at) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(segment, at, segment.length - at);
+    private static int readEntryLength(byte[] segment, int offset) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(segment, offset, segment.length - offset);
         int size = in.readRawVarint32();
         return in.getTotalBytesRead() + size;
     }

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class NoSpaceTest {
     private static final int DISK_MEGABYTES = 96;
     private static final String RESERVE = "--storage.reserve=24MiB";
-    private static final long AT_THE_FLOOR = 5L << 20;
+    private static final long CRITICALLY_FULL = 5L << 20;
 
     private static final long NEARLY_FULL = 16L << 20;
     private static final int PUSHES = 60;
@@ -43,10 +43,10 @@ class NoSpaceTest {
 
     @Tag("long")
     @Test
-    void aSingleNodeRefusesOnlyPushesUntilThereIsSpace(TestRun run) throws Exception {
+    void singleNodeRejectsOnlyPushesUntilSpaceIsFreed(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).flags(RESERVE).build();
         ClusterNode node = cluster.node("n1");
-        SmallDisk disk = SmallDisk.under(run, node, DISK_MEGABYTES);
+        SmallDisk disk = SmallDisk.mountFor(run, node, DISK_MEGABYTES);
         cluster.startAll();
         cluster.awaitAllReady();
         push(node, "kept");
@@ -54,7 +54,7 @@ class NoSpaceTest {
 
         disk.fill();
 
-        Response refused = awaitRefusal(node);
+        Response refused = awaitPushRejected(node);
         assertThat(refused.text())
                 .startsWith("not stored: the disk of n1 (")
                 .contains(
@@ -72,12 +72,12 @@ class NoSpaceTest {
 
         disk.free();
 
-        awaitStored(node);
+        awaitPushStored(node);
         assertThat(node.process().stop()).isZero();
-        disk.fillBut(AT_THE_FLOOR);
+        disk.fillLeaving(CRITICALLY_FULL);
         node.start();
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
-        assertThat(node.log().linesOfThisLife())
+        assertThat(node.log().linesSinceStartup())
                 .last()
                 .asString()
                 .contains("are free on the disk of '" + node.storage() + "', 24 MiB must stay free")
@@ -90,129 +90,129 @@ class NoSpaceTest {
 
     @Tag("long")
     @Test
-    void aMinorityOfFullDisksFailsNoPushAndAMajorityOnlyPushes(TestRun run) throws Exception {
+    void rejectsPushesOnlyWhenMajorityOfDisksIsFull(TestRun run) throws Exception {
         TestCluster cluster =
-                run.cluster().flags(RESERVE, TestCluster.NO_ELECTION).build();
-        Map<ClusterNode, SmallDisk> disks = smallDisks(run, cluster);
+                run.cluster().flags(RESERVE, TestCluster.LONG_ELECTION_TIMEOUT).build();
+        Map<ClusterNode, SmallDisk> disks = mountSmallDisks(run, cluster);
         cluster.startAll();
         cluster.awaitAllReady();
         ClusterNode leader = cluster.leader();
-        ClusterNode first = cluster.except(leader).get(0);
-        ClusterNode second = cluster.except(leader).get(1);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.all());
-        load.awaitMore(PUSHES);
+        ClusterNode first = cluster.nodesExcept(leader).get(0);
+        ClusterNode second = cluster.nodesExcept(leader).get(1);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.allNodes());
+        load.awaitMorePushes(PUSHES);
 
-        disk(disks, first).fillBut(NEARLY_FULL);
+        diskOf(disks, first).fillLeaving(NEARLY_FULL);
         awaitAlarms(cluster, first);
-        load.awaitMore(PUSHES);
+        load.awaitMorePushes(PUSHES);
         load.pause();
         push(second, "deleted");
-        disk(disks, second).fillBut(NEARLY_FULL);
+        diskOf(disks, second).fillLeaving(NEARLY_FULL);
         awaitAlarms(cluster, first, second);
 
-        for (ClusterNode node : cluster.all()) {
-            Response refused = awaitRefusal(node);
+        for (ClusterNode node : cluster.allNodes()) {
+            Response refused = awaitPushRejected(node);
             assertThat(refused.text())
                     .startsWith("not stored: the disks of " + first + " (")
                     .contains(" free, 24 MiB must stay free), " + second + " (")
                     .contains("are nearly full; free some space there. Scrapes and deletions still work");
         }
         assertThat(leader.gateway().delete("/job/deleted").status()).isEqualTo(202);
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             Response scrape = node.gateway().scrapePushed();
             assertThat(scrape.status()).isEqualTo(200);
             assertThat(scrape.text()).doesNotContain("job=\"deleted\"");
         }
-        assertThat(cluster.cli().require("status").out()).contains("the disks of " + first + " (");
+        assertThat(cluster.cli().runChecked("status").out()).contains("the disks of " + first + " (");
         // With even less space, the nodes keep running: they no longer write, and exiting would lose the quorum and
         // fail scrapes.
-        disk(disks, first).free();
-        disk(disks, first).fill();
+        diskOf(disks, first).free();
+        diskOf(disks, first).fill();
         awaitAlarms(cluster, first, second);
-        awaitRefusal(leader);
+        awaitPushRejected(leader);
 
-        disk(disks, first).fillBut(NEARLY_FULL); // with less space, the node would exit once pushes resume
-        disk(disks, second).free();
+        diskOf(disks, first).fillLeaving(NEARLY_FULL); // with less space, the node would exit once pushes resume
+        diskOf(disks, second).free();
         awaitAlarms(cluster, first);
-        awaitStored(second);
-        disk(disks, first).free();
+        awaitPushStored(second);
+        diskOf(disks, first).free();
         awaitAlarms(cluster);
         load.resume();
-        load.awaitMore(PUSHES);
-        scenario.endAndCheck();
-        assertThat(cluster.running()).hasSize(3);
+        load.awaitMorePushes(PUSHES);
+        scenario.stopAndVerify();
+        assertThat(cluster.runningNodes()).hasSize(3);
     }
 
     @Tag("long")
     @Test
-    void stopsCleanlyBeforeAFullDiskDamagesFiles(TestRun run) throws Exception {
+    void exitsCleanlyBeforeFullDiskCorruptsFiles(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags(RESERVE).build();
-        Map<ClusterNode, SmallDisk> disks = smallDisks(run, cluster);
+        Map<ClusterNode, SmallDisk> disks = mountSmallDisks(run, cluster);
         cluster.startAll();
         cluster.awaitAllReady();
         ClusterNode full = cluster.leader();
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.except(full));
-        load.awaitMore(PUSHES);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.nodesExcept(full));
+        load.awaitMorePushes(PUSHES);
 
-        disk(disks, full).fillBut(AT_THE_FLOOR);
+        diskOf(disks, full).fillLeaving(CRITICALLY_FULL);
 
         assertThat(full.process().awaitExit()).isEqualTo(NO_SPACE);
-        assertThat(full.log().linesOfThisLife())
+        assertThat(full.log().linesSinceStartup())
                 .last()
                 .asString()
                 .contains("stopped: ", "are free on the disk of '" + full.storage(), "then start this node again");
-        load.awaitMore(PUSHES);
-        disk(disks, full).fillBut(AT_THE_FLOOR); // the node freed some space on exit
+        load.awaitMorePushes(PUSHES);
+        diskOf(disks, full).fillLeaving(CRITICALLY_FULL); // the node freed some space on exit
         full.start();
         assertThat(full.process().awaitExit()).isEqualTo(CANNOT_START);
-        disk(disks, full).free();
+        diskOf(disks, full).free();
         full.start();
         TestCluster.awaitReady(full);
-        load.awaitMore(PUSHES);
-        scenario.endAndCheck();
+        load.awaitMorePushes(PUSHES);
+        scenario.stopAndVerify();
     }
 
     @Tag("long")
     @Test
-    void aSmallerReserveClearsTheAlarm(TestRun run) throws Exception {
+    void smallerDiskReserveClearsAlarm(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().nodes(1).flags("--storage.reserve=64MiB").build();
         ClusterNode node = cluster.node("n1");
-        SmallDisk disk = SmallDisk.under(run, node, DISK_MEGABYTES);
+        SmallDisk disk = SmallDisk.mountFor(run, node, DISK_MEGABYTES);
         cluster.startAll();
         cluster.awaitAllReady();
         push(node, "kept");
-        disk.fillBut(48L << 20);
-        awaitRefusal(node);
+        disk.fillLeaving(48L << 20);
+        awaitPushRejected(node);
 
         assertThat(node.process().stop()).isZero();
-        run.process(
+        run.newProcess(
                         "smaller",
                         node.process().command().stream()
-                                .map(word -> word.startsWith("--storage.reserve=") ? RESERVE : word)
+                                .map(argument -> argument.startsWith("--storage.reserve=") ? RESERVE : argument)
                                 .toList())
                 .start();
 
-        Waiting.until("the node is ready", node.gateway()::isReady);
-        awaitStored(node);
+        Await.until("the node is ready", node.gateway()::isReady);
+        awaitPushStored(node);
         assertThat(node.gateway().scrapePushed().text()).contains("job=\"kept\"", "job=\"again\"");
         assertThat(Cli.of(run, List.of(node.address().admin()))
-                        .require("alarm", "list")
+                        .runChecked("alarm", "list")
                         .out())
                 .doesNotContain("NOSPACE");
     }
 
-    private static Map<ClusterNode, SmallDisk> smallDisks(TestRun run, TestCluster cluster) throws Exception {
+    private static Map<ClusterNode, SmallDisk> mountSmallDisks(TestRun run, TestCluster cluster) throws Exception {
         Map<ClusterNode, SmallDisk> disks = new HashMap<>();
-        for (ClusterNode node : cluster.all()) {
-            disks.put(node, SmallDisk.under(run, node, DISK_MEGABYTES));
+        for (ClusterNode node : cluster.allNodes()) {
+            disks.put(node, SmallDisk.mountFor(run, node, DISK_MEGABYTES));
         }
         return disks;
     }
 
-    private static SmallDisk disk(Map<ClusterNode, SmallDisk> disks, ClusterNode node) {
+    private static SmallDisk diskOf(Map<ClusterNode, SmallDisk> disks, ClusterNode node) {
         return Objects.requireNonNull(disks.get(node));
     }
 
@@ -220,10 +220,10 @@ class NoSpaceTest {
     private static void awaitAlarms(TestCluster cluster, ClusterNode... full) {
         List<String> expected =
                 Arrays.stream(full).map(ClusterNode::name).sorted().toList();
-        Waiting.until("the alarm NOSPACE is up for " + expected + " and nobody else", () -> {
+        Await.until("the alarm NOSPACE is up for " + expected + " and nobody else", () -> {
             List<String> raised = new ArrayList<>();
             for (JsonElement alarm :
-                    cluster.cli().require("alarm", "list", "-o", "json").json().getAsJsonArray("alarms")) {
+                    cluster.cli().runChecked("alarm", "list", "-o", "json").json().getAsJsonArray("alarms")) {
                 assertThat(alarm.getAsJsonObject().get("kind").getAsString()).isEqualTo("NOSPACE");
                 raised.add(alarm.getAsJsonObject().get("member").getAsString());
             }
@@ -235,17 +235,17 @@ class NoSpaceTest {
         assertThat(node.gateway().push("/job/" + job, "m 1\n").status()).isEqualTo(200);
     }
 
-    private static Response awaitRefusal(ClusterNode node) {
+    private static Response awaitPushRejected(ClusterNode node) {
         Response[] last = new Response[1];
-        Waiting.until("pushes to " + node + " are refused for want of room", () -> {
+        Await.until("pushes to " + node + " are refused for want of room", () -> {
             last[0] = node.gateway().push("/job/refused", "m 1\n");
             return last[0].status() == 507;
         });
         return Objects.requireNonNull(last[0]);
     }
 
-    private static void awaitStored(ClusterNode node) {
-        Waiting.until(
+    private static void awaitPushStored(ClusterNode node) {
+        Await.until(
                 "pushes to " + node + " are stored",
                 () -> node.gateway().push("/job/again", "m 1\n").status() == 200);
     }

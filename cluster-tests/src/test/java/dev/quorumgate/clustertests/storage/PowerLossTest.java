@@ -7,7 +7,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.LoopDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -48,35 +48,35 @@ class PowerLossTest {
 
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
-    void keepsPushesAndVotes(int nodes, TestRun run) throws Exception {
-        Site site = new Site(run, nodes);
-        for (ClusterNode node : site.cluster.all()) {
+    void keepsAcknowledgedPushesAndVotes(int nodes, TestRun run) throws Exception {
+        SharedPowerCluster site = new SharedPowerCluster(run, nodes);
+        for (ClusterNode node : site.cluster.allNodes()) {
             site.syncs.slowDown(node, SYNC_LATENCY);
         }
 
         for (int round = 0; round < ROUNDS; round++) {
-            site.cutDuringPushes(() -> true);
-            site.cutDuringPushes(() -> site.anyNodeHas("sm/checkpoint.unfinished.tmp"));
-            site.cutDuringElection();
+            site.cutPowerDuringPushes(() -> true);
+            site.cutPowerDuringPushes(() -> site.existsOnAnyNode("sm/checkpoint.unfinished.tmp"));
+            site.cutPowerDuringElection();
         }
 
         site.start();
-        site.scenario.endAndCheck();
+        site.scenario.stopAndVerify();
     }
 
     /** Serves as a negative control: shows that the simulated power loss exposes a missing fsync. */
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void losesPushesWithoutFsync(int nodes, TestRun run) throws Exception {
-        Site site = new Site(run, nodes);
-        for (ClusterNode node : site.cluster.all()) {
+        SharedPowerCluster site = new SharedPowerCluster(run, nodes);
+        for (ClusterNode node : site.cluster.allNodes()) {
             site.syncs.ignoreSyncs(node);
         }
 
-        site.cutDuringPushes(() -> true);
+        site.cutPowerDuringPushes(() -> true);
 
         site.start();
-        assertThatThrownBy(site.scenario::endAndCheck)
+        assertThatThrownBy(site.scenario::stopAndVerify)
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("[load_value{");
     }
@@ -84,7 +84,7 @@ class PowerLossTest {
     private record Vote(long term, String candidate) {}
 
     /** A running cluster whose nodes share a power supply. */
-    private static final class Site {
+    private static final class SharedPowerCluster {
         private final Random random = new Random(Long.getLong("power.seed", 1));
         private final List<LoopDisk> disks = new ArrayList<>();
         private final List<Path> raftDirectories = new ArrayList<>();
@@ -92,22 +92,22 @@ class PowerLossTest {
         private final TestCluster cluster;
         private final Scenario scenario;
 
-        Site(TestRun run, int nodes) throws Exception {
+        SharedPowerCluster(TestRun run, int nodes) throws Exception {
             syncs = FaultyDisks.create(run);
-            cluster = syncs.under(run.cluster())
+            cluster = syncs.installIn(run.cluster())
                     .nodes(nodes)
                     .flags("--raft.snapshot-entries=40", "--raft.snapshot-log-size=256KiB", "--storage.reserve=16MiB")
                     .build();
-            for (ClusterNode node : cluster.all()) {
-                disks.add(LoopDisk.under(run, node));
+            for (ClusterNode node : cluster.allNodes()) {
+                disks.add(LoopDisk.mountFor(run, node));
             }
             start();
-            for (ClusterNode node : cluster.all()) {
-                try (Stream<Path> found = Files.find(node.storage(), 3, (path, any) -> path.endsWith("current"))) {
+            for (ClusterNode node : cluster.allNodes()) {
+                try (Stream<Path> found = Files.find(node.storage(), 3, (path, attributes) -> path.endsWith("current"))) {
                     raftDirectories.add(found.findAny().orElseThrow().resolve(".."));
                 }
             }
-            scenario = Scenario.begin(run, cluster);
+            scenario = Scenario.start(run, cluster);
         }
 
         void start() throws IOException {
@@ -115,39 +115,39 @@ class PowerLossTest {
             cluster.awaitAllReady();
         }
 
-        void cutDuringPushes(Callable<Boolean> isDue) throws Exception {
+        void cutPowerDuringPushes(Callable<Boolean> isDue) throws Exception {
             start();
-            PushLoad load = scenario.recklessLoad(cluster.all());
-            load.awaitMore(50 + random.nextInt(100));
-            cutSoonAfter(isDue);
-            load.end();
+            PushLoad load = scenario.startBestEffortLoad(cluster.allNodes());
+            load.awaitMorePushes(50 + random.nextInt(100));
+            cutPowerSoonAfter(isDue);
+            load.stop();
         }
 
-        void cutDuringElection() throws Exception {
+        void cutPowerDuringElection() throws Exception {
             cluster.startAll();
-            List<Vote> before = storedVotes();
-            cutSoonAfter(
-                    () -> anyNodeHas("current/raft-meta.next") || !storedVotes().equals(before));
+            List<Vote> before = readStoredVotes();
+            cutPowerSoonAfter(
+                    () -> existsOnAnyNode("current/raft-meta.next") || !readStoredVotes().equals(before));
         }
 
-        boolean anyNodeHas(String file) {
+        boolean existsOnAnyNode(String file) {
             return raftDirectories.stream().anyMatch(directory -> Files.exists(directory.resolve(file)));
         }
 
-        private void cutSoonAfter(Callable<Boolean> isDue) throws Exception {
-            Waiting.until("the power cut is due", isDue);
-            Waiting.until(Instant.now().plus(SYNC_LATENCY.multipliedBy(random.nextInt(6))));
-            LoopDisk.cutPower(disks);
+        private void cutPowerSoonAfter(Callable<Boolean> isDue) throws Exception {
+            Await.until("the power cut is due", isDue);
+            Await.until(Instant.now().plus(SYNC_LATENCY.multipliedBy(random.nextInt(6))));
+            LoopDisk.simulatePowerLoss(disks);
 
             long leaderTerm = scenario.lastTerm();
-            assertThat(storedVotes())
+            assertThat(readStoredVotes())
                     .as("members that have stored a vote in term %d, which had a leader, or a later term", leaderTerm)
                     .filteredOn(vote -> vote.term() > leaderTerm
                             || (vote.term() == leaderTerm && !vote.candidate().isEmpty()))
                     .hasSizeGreaterThan(disks.size() / 2);
         }
 
-        private List<Vote> storedVotes() throws IOException {
+        private List<Vote> readStoredVotes() throws IOException {
             List<Vote> votes = new ArrayList<>();
             for (Path directory : raftDirectories) {
                 Properties vote = new Properties();

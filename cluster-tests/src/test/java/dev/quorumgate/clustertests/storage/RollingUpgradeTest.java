@@ -13,7 +13,7 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.state.command.LogFormat;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -41,12 +41,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ClusterTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the older version
 class RollingUpgradeTest {
-    private static final String LAST_OF_FORMAT_7 = "c7911ca1";
-    private static final String OF_FORMAT_8 = "86159b39";
-    private static final String OF_FORMAT_9 = "dd6894be";
-    private static final String OF_FORMAT_10 = "98b25ce8";
+    private static final String LAST_FORMAT_7_REVISION = "c7911ca1";
+    private static final String FORMAT_8_REVISION = "86159b39";
+    private static final String FORMAT_9_REVISION = "dd6894be";
+    private static final String FORMAT_10_REVISION = "98b25ce8";
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
-    private static final int REQUESTS_EACH_PHASE = 40;
+    private static final int REQUESTS_PER_PHASE = 40;
     private static final int DELTA = 1;
     private static final int CUMULATIVE = 2;
     private static final String EXPORT = """
@@ -59,68 +59,68 @@ class RollingUpgradeTest {
 
     private final List<Client> clients = new ArrayList<>();
     private volatile List<ClusterNode> inService = List.of();
-    private volatile boolean isEnding;
+    private volatile boolean isStopping;
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8, OF_FORMAT_9, OF_FORMAT_10})
+    @ValueSource(strings = {LAST_FORMAT_7_REVISION, FORMAT_8_REVISION, FORMAT_9_REVISION, FORMAT_10_REVISION})
     void failsNoRequestAndKeepsExactTotals(String revision, TestRun run) throws Exception {
         TestCluster cluster = startWithRules(run, OlderBuild.of(revision));
-        inService = cluster.all();
-        run.atEnd(() -> isEnding = true);
+        inService = cluster.allNodes();
+        run.addCleanup(() -> isStopping = true);
         long start = nowNanos();
-        Client pushes = client((gateway, n) -> gateway.push("/job/plain", "plain " + n + "\n"));
-        Client sums = client((gateway, n) -> gateway.pushAdd("/job/sum", "# TYPE sum_total counter\nsum_total 1\n"));
-        Client pings = client((gateway, n) -> gateway.get("/ping/job/cron/" + n % 256));
-        Client deltas = client((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
-        Client cumulatives = client((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
+        Client pushes = startClient((gateway, n) -> gateway.push("/job/plain", "plain " + n + "\n"));
+        Client sums = startClient((gateway, n) -> gateway.pushAdd("/job/sum", "# TYPE sum_total counter\nsum_total 1\n"));
+        Client pings = startClient((gateway, n) -> gateway.get("/ping/job/cron/" + n % 256));
+        Client deltas = startClient((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
+        Client cumulatives = startClient((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
 
         // These deltas are aggregated before format 9, and are a last-value metric from then on.
-        Client ofAHost = client(deltasInARow("system_cpu_time", start));
+        Client hostMetrics = startClient(contiguousDeltaExports("system_cpu_time", start));
 
-        for (ClusterNode node : cluster.all()) {
-            inService = cluster.except(node);
+        for (ClusterNode node : cluster.allNodes()) {
+            inService = cluster.nodesExcept(node);
             awaitMoreRequests();
             ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
-            inService = cluster.all();
+            inService = cluster.allNodes();
             awaitMoreRequests();
             // Transfer leadership, so that each version leads followers of the other version.
-            cluster.cli().require("leader", "transfer", upgraded.name());
+            cluster.cli().runChecked("leader", "transfer", upgraded.name());
             awaitMoreRequests();
-            cluster.cli().require("verify");
+            cluster.cli().runChecked("verify");
         }
-        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
         awaitMoreRequests();
-        isEnding = true;
+        isStopping = true;
         for (Client client : clients) {
             client.task().get();
         }
 
         Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
-        assertThat(scrape.valueOf("plain")).isEqualTo(pushes.count());
-        assertThat(scrape.valueOf("sum_total")).isEqualTo(sums.count());
-        assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.count() % 256);
-        assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.count());
-        assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.count());
+        assertThat(scrape.valueOf("plain")).isEqualTo(pushes.acknowledgedCount());
+        assertThat(scrape.valueOf("sum_total")).isEqualTo(sums.acknowledgedCount());
+        assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.acknowledgedCount() % 256);
+        assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.acknowledgedCount());
+        assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.acknowledgedCount());
         // Format 7 does not track processes, so the next format resets this metric.
-        if (!revision.equals(LAST_OF_FORMAT_7)) {
-            assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(ofAHost.count());
+        if (!revision.equals(LAST_FORMAT_7_REVISION)) {
+            assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(hostMetrics.acknowledgedCount());
         }
-        run.note("acknowledged requests of each client: "
-                + clients.stream().map(Client::count).toList());
+        run.logNote("acknowledged requests of each client: "
+                + clients.stream().map(Client::acknowledgedCount).toList());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_OF_FORMAT_7, OF_FORMAT_8, OF_FORMAT_9, OF_FORMAT_10})
-    void canGoBackUntilTheLastVoterAndThenNeedsNoWrite(String revision, TestRun run) throws Exception {
+    @ValueSource(strings = {LAST_FORMAT_7_REVISION, FORMAT_8_REVISION, FORMAT_9_REVISION, FORMAT_10_REVISION})
+    void allowsDowngradeUntilLastVoterUpgradesThenRaisesLogFormat(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
         TestCluster cluster = startWithRules(run, older);
         restart(cluster, cluster.node("n1"), Program.QUORUMGATE);
         restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
-        cluster.cli().require("leader", "transfer", "n1");
+        cluster.cli().runChecked("leader", "transfer", "n1");
         assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
 
         assertThat(cluster.cli()
-                        .runWith("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-")
+                        .runWithInput("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-")
                         .exitCode())
                 .as("n3 cannot read this mode")
                 .isEqualTo(5);
@@ -130,54 +130,54 @@ class RollingUpgradeTest {
         restart(cluster, cluster.node("n2"), Program.QUORUMGATE);
         restart(cluster, cluster.node("n3"), Program.QUORUMGATE);
 
-        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
         cluster.awaitEqualStates();
     }
 
     @Test
-    void theScheduleOfAWholeJobStaysForChecksWithoutTheirOwn(TestRun run) throws Exception {
-        TestCluster cluster = startWithScheduleOfFormat8(run);
+    void keepsJobWideScheduleForChecksWithoutSchedule(TestRun run) throws Exception {
+        TestCluster cluster = startWithFormat8Schedule(run);
 
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             ClusterNode upgraded = restart(cluster, node, Program.QUORUMGATE);
             // The old members support neither parameter, so the upgraded members must not store them yet.
             ping(upgraded, "db-2?host=rack-7&run_labels=build");
             assertNextInterval(cluster, 3600);
         }
-        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
         assertNextInterval(cluster, 3600);
 
         ping(cluster.node("n2"), "db-2?expected_every=10m");
         assertNextInterval(cluster, 600);
         ping(cluster.node("n2"), "db-2?expected_every=1d");
         assertNextInterval(cluster, 3600); // the interval of db-1, which has not pinged since the upgrade
-        cluster.cli().require("verify");
+        cluster.cli().runChecked("verify");
     }
 
     @Test
-    void aScheduleThatTheOldVersionStoredComesBackFromTheTrashAndFromItsBackup(TestRun run) throws Exception {
-        TestCluster cluster = startWithScheduleOfFormat8(run);
+    void restoresOldVersionScheduleFromTrashAndBackup(TestRun run) throws Exception {
+        TestCluster cluster = startWithFormat8Schedule(run);
         String backup = Files.createDirectories(run.directory("backups"))
                 .resolve("old.qgb")
                 .toString();
-        cluster.cli().require("backup", "save", backup);
-        for (ClusterNode node : cluster.all()) {
+        cluster.cli().runChecked("backup", "save", backup);
+        for (ClusterNode node : cluster.allNodes()) {
             restart(cluster, node, Program.QUORUMGATE);
         }
-        cluster.all().forEach(node -> node.log().awaitSaying(NEWEST_FORMAT));
+        cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
 
         wipe(cluster);
-        cluster.cli().require("group", "restore", "--since=10m");
+        cluster.cli().runChecked("group", "restore", "--since=10m");
         assertNextInterval(cluster, 3600);
 
         wipe(cluster);
-        cluster.cli().require("import", backup, "--job=backup");
+        cluster.cli().runChecked("import", backup, "--job=backup");
         assertNextInterval(cluster, 3600);
     }
 
-    private static TestCluster startWithScheduleOfFormat8(TestRun run) throws Exception {
-        TestCluster cluster = startWithRules(run, OlderBuild.of(OF_FORMAT_8));
-        Waiting.untilAsserted("the old version has stored the schedule", () -> {
+    private static TestCluster startWithFormat8Schedule(TestRun run) throws Exception {
+        TestCluster cluster = startWithRules(run, OlderBuild.of(FORMAT_8_REVISION));
+        Await.untilAsserted("the old version has stored the schedule", () -> {
             ping(cluster.node("n1"), "db-1?expected_every=1h");
             assertNextInterval(cluster, 3600);
         });
@@ -186,22 +186,22 @@ class RollingUpgradeTest {
 
     private static void wipe(TestCluster cluster) throws Exception {
         String id = cluster.cli()
-                .require("status", "-o", "json")
+                .runChecked("status", "-o", "json")
                 .json()
                 .get("cluster_id")
                 .getAsString();
-        cluster.cli().require("wipe", "--cluster-id=" + id);
+        cluster.cli().runChecked("wipe", "--cluster-id=" + id);
     }
 
-    private static void ping(ClusterNode node, String rest) throws Exception {
-        assertThat(node.gateway().get("/ping/job/backup/instance/" + rest).text())
+    private static void ping(ClusterNode node, String instanceAndQuery) throws Exception {
+        assertThat(node.gateway().get("/ping/job/backup/instance/" + instanceAndQuery).text())
                 .startsWith("OK");
     }
 
     /** Asserts the job's schedule interval on every node. A job reports the schedule of the check that is due first. */
     private static void assertNextInterval(TestCluster cluster, int seconds) throws Exception {
         cluster.awaitEqualStates();
-        for (ClusterNode node : cluster.all()) {
+        for (ClusterNode node : cluster.allNodes()) {
             JsonObject job = JsonParser.parseString(
                             node.gateway().get("/api/v2/jobs?job=backup").text())
                     .getAsJsonObject()
@@ -216,7 +216,7 @@ class RollingUpgradeTest {
 
     private static TestCluster startWithRules(TestRun run, Program program) throws Exception {
         TestCluster cluster = run.cluster().program(program).start();
-        Waiting.until(
+        Await.until(
                 "the cluster takes pings",
                 () -> cluster.node("n1").gateway().get("/ping/job/cron").status() == 200);
         cluster.cli().applyRules("rules: [{match: 'job=\"sum\"', aggregate: true}]");
@@ -225,10 +225,10 @@ class RollingUpgradeTest {
 
     private static ClusterNode restart(TestCluster cluster, ClusterNode node, Program program) throws Exception {
         assertThat(node.process().stop()).isZero();
-        ClusterNode next = cluster.withProgram(node, program);
-        next.start();
-        TestCluster.awaitReady(next);
-        return next;
+        ClusterNode restarted = cluster.replaceProgram(node, program);
+        restarted.start();
+        TestCluster.awaitReady(restarted);
+        return restarted;
     }
 
     private static Response export(Gateway gateway, String name, int temporality, int value, long startNanos)
@@ -241,12 +241,12 @@ class RollingUpgradeTest {
      * Returns a request that exports contiguous deltas, as a single process does: each starts when the previous delta
      * ended.
      */
-    private static Request deltasInARow(String name, long startNanos) {
+    private static Request contiguousDeltaExports(String name, long startNanos) {
         long[] end = {startNanos};
         return (gateway, n) -> {
-            long begin = end[0];
+            long start = end[0];
             end[0] = nowNanos();
-            return gateway.post("/v1/metrics", "application/json", EXPORT.formatted(name, DELTA, 1, begin, end[0]));
+            return gateway.post("/v1/metrics", "application/json", EXPORT.formatted(name, DELTA, 1, start, end[0]));
         };
     }
 
@@ -259,15 +259,15 @@ class RollingUpgradeTest {
     }
 
     private record Client(AtomicInteger acknowledged, Future<?> task) {
-        int count() {
+        int acknowledgedCount() {
             return acknowledged.get();
         }
     }
 
-    private Client client(Request request) {
+    private Client startClient(Request request) {
         AtomicInteger acknowledged = new AtomicInteger();
         FutureTask<Integer> task = new FutureTask<>(() -> {
-            for (int number = 1; !isEnding; number++) {
+            for (int number = 1; !isStopping; number++) {
                 List<ClusterNode> nodes = inService;
                 Response response =
                         request.send(nodes.get(number % nodes.size()).gateway(), number);
@@ -285,10 +285,10 @@ class RollingUpgradeTest {
 
     private void awaitMoreRequests() throws Exception {
         for (Client client : clients) {
-            int goal = client.count() + REQUESTS_EACH_PHASE;
-            Waiting.until(
+            int targetCount = client.acknowledgedCount() + REQUESTS_PER_PHASE;
+            Await.until(
                     "more requests are acknowledged",
-                    () -> client.count() >= goal || client.task().isDone());
+                    () -> client.acknowledgedCount() >= targetCount || client.task().isDone());
             if (client.task().isDone()) {
                 client.task().get(); // rethrows the client's failure
             }

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class ScheduledBackupTest {
     @Tag("long")
     @Test
-    void aWipedJobComesBackFromADirectoryThatWasMissingAtFirst(TestRun run) throws Exception {
+    void backsUpOnceDirectoryExistsAndRestoresDeletedJob(TestRun run) throws Exception {
         Path directory = run.directory("backups").resolve("shared");
         TestCluster cluster = run.cluster()
                 .flags("--backup.path=" + directory, "--backup.interval=1d", "--push.enable-utf8-names")
@@ -42,31 +42,31 @@ class ScheduledBackupTest {
                 .isEqualTo(200);
         gateway.push("/job/other", "other 1\n");
         gateway.get("/ping/job/etl/3");
-        Waiting.until("the backups fail", () -> gateway.nodeMetrics().valueOf("quorumgate_backup_failing") == 1);
+        Await.until("the backups fail", () -> gateway.nodeMetrics().valueOf("quorumgate_backup_failing") == 1);
         assertThat(cli.run("doctor", "-o", "json").out())
                 .contains("scheduled backups fail", "no such file or directory");
 
         Files.createDirectory(directory);
-        for (ClusterNode node : cluster.all()) {
-            Waiting.until(
+        for (ClusterNode node : cluster.allNodes()) {
+            Await.until(
                     "there is a backup",
                     () -> node.gateway().nodeMetrics().valueOf("quorumgate_backup_timestamp_seconds") > 0);
         }
-        assertThat(cli.require("backup", "inspect", directory.toString(), "--rules")
+        assertThat(cli.runChecked("backup", "inspect", directory.toString(), "--rules")
                         .out())
                 .isEqualTo(rules);
         gateway.delete("/job/etl");
         gateway.delete("/job/other");
-        cli.require("backup", "save", directory.resolve("too-late.qgb").toString());
+        cli.runChecked("backup", "save", directory.resolve("too-late.qgb").toString());
         gateway.push("/job/etl", "rows_total 5\n");
         String total = "rows_total{instance=\"\",job=\"etl\"} ";
 
-        assertThat(cli.require("import", directory.toString(), "--job", "etl", "--dry-run")
+        assertThat(cli.runChecked("import", directory.toString(), "--job", "etl", "--dry-run")
                         .out())
                 .contains("would be added to the totals", "the same rules");
         assertThat(gateway.scrapePushed().text()).contains(total + "5\n");
         for (int added : List.of(1, 0)) {
-            assertThat(cli.require("import", directory.toString(), "--job", "etl", "-o", "json")
+            assertThat(cli.runChecked("import", directory.toString(), "--job", "etl", "-o", "json")
                             .json()
                             .get("totals_added")
                             .getAsInt())
@@ -82,43 +82,43 @@ class ScheduledBackupTest {
 
     @Tag("long")
     @Test
-    void aPipeGetsAWholeBackupOrFails(TestRun run) throws Exception {
+    void pipedBackupIsCompleteOrFails(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         ClusterNode node = cluster.node("n1");
         node.gateway().push("/job/etl", "rows 7\n");
         Path bucket = run.directory("bucket");
-        assertThat(upload(node, bucket).exitCode()).isZero();
-        Path object = DamagedFiles.newest(bucket, ".*\\.qgb");
+        assertThat(runUploadScript(node, bucket).exitCode()).isZero();
+        Path object = FileCorruption.findNewestFile(bucket, ".*\\.qgb");
         node.gateway().push("/job/etl", "rows 8\nlater 1\n"); // the deletion lets the import revert this push
         node.gateway().delete("/job/etl");
         byte[] bytes = Files.readAllBytes(object);
-        Path cut = Files.write(object.resolveSibling("cut"), Arrays.copyOf(bytes, bytes.length - 1));
+        Path truncated = Files.write(object.resolveSibling("cut"), Arrays.copyOf(bytes, bytes.length - 1));
 
-        assertThat(cluster.cli().run("import", cut.toString()).err()).contains("nothing was imported", "truncated");
+        assertThat(cluster.cli().run("import", truncated.toString()).err()).contains("nothing was imported", "truncated");
         assertThat(node.gateway().scrapePushed().text()).doesNotContain("etl");
-        cluster.cli().require("import", object.toString());
+        cluster.cli().runChecked("import", object.toString());
         assertThat(node.gateway().scrapePushed().text())
                 .contains("rows{instance=\"\",job=\"etl\"} 7")
                 .doesNotContain("later");
 
         node.kill();
         Path failed = run.directory("failed");
-        assertThat(upload(node, failed).exitCode()).isEqualTo(4);
+        assertThat(runUploadScript(node, failed).exitCode()).isEqualTo(4);
         assertThat(failed).isDirectoryContaining("glob:**.part").isDirectoryNotContaining("glob:**.qgb");
     }
 
     /** Runs the manual's backup upload script, with a directory in place of the S3 bucket. */
-    private static Shell.Result upload(ClusterNode node, Path bucket) throws Exception {
+    private static Shell.Result runUploadScript(ClusterNode node, Path bucket) throws Exception {
         String script = Files.readString(Build.root().resolve("docs/operating/backups.md"))
                 .split("```bash\n", 2)[1]
                 .split("```", 2)[0]
                 .replace("s3://my-bucket/quorumgate", bucket.toString());
-        String programs = """
+        String shellStubs = """
                 quorumgate() { "$JAVA" dev.quorumgate.app.Main "$@"; }
                 aws() { case $2 in cp) cat "$3" >"$4" ;; mv) mv "$3" "$4" ;; esac; }
                 """;
         return Shell.run(
-                List.of("bash", "-c", programs + script),
+                List.of("bash", "-c", shellStubs + script),
                 Map.of(
                         "JAVA",
                         System.getProperty("java.home") + "/bin/java",

@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SlowDisk;
 import dev.quorumgate.clustertests.harness.machine.SlowLinks;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -45,40 +45,40 @@ class SnapshotTest {
     private static final String INSTALLED = "installed a snapshot from the leader";
 
     @Test
-    void aFollowerBehindTheLogCatchesUpBySnapshot(TestRun run) throws Exception {
+    void followerBehindPurgedLogCatchesUpBySnapshot(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
-        ClusterNode away = cluster.followers().get(0);
-        Scenario scenario = Scenario.begin(run, cluster);
-        PushLoad load = scenario.load(cluster.except(away), BODY_BYTES);
-        load.awaitMore(PUSHES_BEFORE);
-        long lastIndexOfIts = appliedIndex(away);
-        away.kill();
+        ClusterNode lagging = cluster.followers().get(0);
+        Scenario scenario = Scenario.start(run, cluster);
+        PushLoad load = scenario.startLoad(cluster.nodesExcept(lagging), BODY_BYTES);
+        load.awaitMorePushes(PUSHES_BEFORE);
+        long lastAppliedIndex = appliedIndex(lagging);
+        lagging.kill();
 
-        awaitLogBegins(cluster.except(away), lastIndexOfIts + 2);
-        away.start();
-        TestCluster.awaitReady(away);
+        awaitLogPurged(cluster.nodesExcept(lagging), lastAppliedIndex + 2);
+        lagging.start();
+        TestCluster.awaitReady(lagging);
 
-        away.log().awaitSaying(INSTALLED);
-        scenario.endAndCheck();
-        assertRestartsAsItIs(away, cluster);
+        lagging.log().awaitMessage(INSTALLED);
+        scenario.stopAndVerify();
+        assertRestartsFromLocalState(lagging, cluster);
     }
 
     @Tag("long")
     @Test
-    void aJoiningMemberCatchesUpBySnapshot(TestRun run) throws Exception {
+    void joiningMemberCatchesUpBySnapshot(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
-        Scenario scenario = Scenario.begin(run, cluster);
-        scenario.load(cluster.all(), BODY_BYTES).awaitMore(PUSHES_BEFORE);
-        awaitLogBegins(cluster.all(), 2);
+        Scenario scenario = Scenario.start(run, cluster);
+        scenario.startLoad(cluster.allNodes(), BODY_BYTES).awaitMorePushes(PUSHES_BEFORE);
+        awaitLogPurged(cluster.allNodes(), 2);
 
-        ClusterNode late = cluster.join("n4");
-        late.start();
-        cluster.cli().require("member", "add", late.address().member("n4"), "--wait=30s", "--timeout=60s");
-        TestCluster.awaitReady(late);
+        ClusterNode joining = cluster.addJoiningNode("n4");
+        joining.start();
+        cluster.cli().runChecked("member", "add", joining.address().toMemberSpec("n4"), "--wait=30s", "--timeout=60s");
+        TestCluster.awaitReady(joining);
 
-        late.log().awaitSaying(INSTALLED);
-        scenario.endAndCheck();
-        assertRestartsAsItIs(late, cluster);
+        joining.log().awaitMessage(INSTALLED);
+        scenario.stopAndVerify();
+        assertRestartsFromLocalState(joining, cluster);
     }
 
     /**
@@ -86,23 +86,23 @@ class SnapshotTest {
      * failure would lose it.
      */
     @Test
-    void aReceivedSnapshotIsOnDiskBeforeItReplacesTheOthers(TestRun run) throws Exception {
-        assumeTrue(Shell.has("strace"), "skipped: the program 'strace' is missing");
+    void syncsReceivedSnapshotBeforeReplacingOldSnapshots(TestRun run) throws Exception {
+        assumeTrue(Shell.isOnPath("strace"), "skipped: the program 'strace' is missing");
         Path trace = run.directory("trace").resolve("calls");
         String tracer = "strace -D -f -y -qq --seccomp-bpf -e trace=fsync,/^rename -o " + trace;
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags(SMALL_SNAPSHOTS)
-                .prefixOf("n2", List.of(tracer.split(" ")))
+                .commandPrefix("n2", List.of(tracer.split(" ")))
                 .start();
-        Scenario.begin(run, cluster).load(cluster.all(), BODY_BYTES).awaitMore(PUSHES_BEFORE);
-        awaitLogBegins(cluster.all(), 2);
-        ClusterNode late = cluster.join("n2");
-        late.start();
+        Scenario.start(run, cluster).startLoad(cluster.allNodes(), BODY_BYTES).awaitMorePushes(PUSHES_BEFORE);
+        awaitLogPurged(cluster.allNodes(), 2);
+        ClusterNode joining = cluster.addJoiningNode("n2");
+        joining.start();
 
-        cluster.cli().require("member", "add", late.address().member("n2"), "--wait=30s", "--timeout=60s");
+        cluster.cli().runChecked("member", "add", joining.address().toMemberSpec("n2"), "--wait=30s", "--timeout=60s");
 
-        late.log().awaitSaying(INSTALLED);
+        joining.log().awaitMessage(INSTALLED);
         List<String> calls = Files.readAllLines(trace);
         List<String> before = calls.stream()
                 .takeWhile(call -> !call.matches(".*rename.*/sm\".*"))
@@ -116,80 +116,80 @@ class SnapshotTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {".*\\.sst", "MANIFEST-.*", "CURRENT"})
-    void aDamagedSnapshotStaysOnTheLeader(String damagedFile, TestRun run) throws Exception {
+    void followerDiscardsCorruptSnapshotFromLeader(String filePattern, TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .flags(SMALL_SNAPSHOTS)
-                .flags(TestCluster.NO_ELECTION)
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT)
                 .start();
         ClusterNode leader = cluster.leader();
-        ClusterNode away = cluster.followers().get(0);
-        away.kill();
+        ClusterNode lagging = cluster.followers().get(0);
+        lagging.kill();
         for (int i = 0; i < 130; i++) {
-            String body = "m{text=\"" + random(BODY_BYTES) + "\"} 1\n";
+            String body = "m{text=\"" + randomText(BODY_BYTES) + "\"} 1\n";
             assertThat(leader.gateway().push("/job/j" + i, body).status()).isEqualTo(200);
         }
-        cluster.cli().require("snapshot", "create", leader.name());
-        awaitLogBegins(List.of(leader), 10);
+        cluster.cli().runChecked("snapshot", "create", leader.name());
+        awaitLogPurged(List.of(leader), 10);
         // While the third member is drained, the leader has no successor, and must send its own snapshot.
         String healthy = cluster.followers().get(0).name();
-        cluster.cli().require("drain", healthy);
-        Path file = DamagedFiles.newest(leader.storage().resolve("raft"), damagedFile);
-        DamagedFiles.flipBit(file, Files.size(file) * 2 / 3, 0);
+        cluster.cli().runChecked("drain", healthy);
+        Path file = FileCorruption.findNewestFile(leader.storage().resolve("raft"), filePattern);
+        FileCorruption.flipBit(file, Files.size(file) * 2 / 3, 0);
 
-        away.start();
+        lagging.start();
 
-        away.log().awaitSaying("discarded a snapshot from the leader");
-        leader.log().awaitSaying("CORRUPT");
+        lagging.log().awaitMessage("discarded a snapshot from the leader");
+        leader.log().awaitMessage("CORRUPT");
         assertThat(cluster.cli().run("doctor").out()).containsPattern(leader + ": .*CORRUPT");
-        cluster.cli().require("undrain", healthy);
+        cluster.cli().runChecked("undrain", healthy);
         cluster.awaitAllReady();
         assertThat(cluster.leader()).isNotEqualTo(leader);
-        assertRestartsAsItIs(away, cluster);
+        assertRestartsFromLocalState(lagging, cluster);
     }
 
     /** The leader takes many snapshots during the transfer, and normally retains only the latest two. */
     @Tag("long")
     @Test
-    void finishesOverASlowNetworkDuringPushes(TestRun run) throws Exception {
+    void transferCompletesOverSlowNetworkUnderLoad(TestRun run) throws Exception {
         SlowLinks links = SlowLinks.create(run, Duration.ZERO);
         TestCluster cluster =
                 run.cluster().network(links).flags(SMALL_SNAPSHOTS).start();
-        ClusterNode away = cluster.followers().get(0);
-        List<ClusterNode> others = cluster.except(away);
-        String body = "m{text=\"" + random(LARGE_BODY_BYTES) + "\"} 1\n";
+        ClusterNode lagging = cluster.followers().get(0);
+        List<ClusterNode> others = cluster.nodesExcept(lagging);
+        String body = "m{text=\"" + randomText(LARGE_BODY_BYTES) + "\"} 1\n";
         for (int i = 0; i < 8; i++) {
             assertThat(others.get(0).gateway().push("/job/large" + i, body).status())
                     .isEqualTo(200);
         }
-        long lastIndexOfIts = appliedIndex(away);
-        away.kill();
-        Scenario scenario = Scenario.begin(run, cluster);
-        scenario.load(others, BODY_BYTES);
-        awaitLogBegins(others, lastIndexOfIts + 2);
+        long lastAppliedIndex = appliedIndex(lagging);
+        lagging.kill();
+        Scenario scenario = Scenario.start(run, cluster);
+        scenario.startLoad(others, BODY_BYTES);
+        awaitLogPurged(others, lastAppliedIndex + 2);
 
-        links.limitTo(SLOW_BYTES_PER_SECOND);
-        away.start();
-        away.log().awaitSaying(INSTALLED);
-        links.limitTo(Long.MAX_VALUE);
-        TestCluster.awaitReady(away);
+        links.limitBandwidth(SLOW_BYTES_PER_SECOND);
+        lagging.start();
+        lagging.log().awaitMessage(INSTALLED);
+        links.limitBandwidth(Long.MAX_VALUE);
+        TestCluster.awaitReady(lagging);
 
-        scenario.endAndCheck();
-        assertThat(Directories.filesBelow(away.storage().resolve("raft")))
-                .noneMatch(file -> away.storage().relativize(file).toString().contains("/tmp/"));
+        scenario.stopAndVerify();
+        assertThat(Directories.listRecursively(lagging.storage().resolve("raft")))
+                .noneMatch(file -> lagging.storage().relativize(file).toString().contains("/tmp/"));
     }
 
     @Test
-    void pushesAndScrapesDoNotWaitForASnapshot(TestRun run) throws Exception {
+    void snapshotDoesNotBlockPushesOrScrapes(TestRun run) throws Exception {
         ClusterNode node = run.cluster()
                 .nodes(1)
                 .flags("--raft.snapshot-entries=10")
-                .prefixOf("n1", SlowDisk.prefixForSnapshots(Duration.ofMinutes(10)))
+                .commandPrefix("n1", SlowDisk.prefixForSnapshots(Duration.ofMinutes(10)))
                 .start()
                 .node("n1");
         for (int i = 0; i < 10; i++) {
             assertThat(node.gateway().push("/job/before", "m 1\n").status()).isEqualTo(200);
         }
-        Waiting.until("a snapshot is being written", () -> isWritingSnapshot(node));
+        Await.until("a snapshot is being written", () -> isWritingSnapshot(node));
 
         assertThat(node.gateway().push("/job/meanwhile", "m 2\n").status()).isEqualTo(200);
 
@@ -200,13 +200,13 @@ class SnapshotTest {
 
     private static boolean isWritingSnapshot(ClusterNode node) throws IOException {
         try (Stream<Path> paths = Files.find(
-                node.storage().resolve("raft"), 3, (path, any) -> path.endsWith("checkpoint.unfinished.tmp"))) {
+                node.storage().resolve("raft"), 3, (path, attributes) -> path.endsWith("checkpoint.unfinished.tmp"))) {
             return paths.findAny().isPresent();
         }
     }
 
     /** Returns random text, which RocksDB cannot compress. */
-    private static String random(int length) {
+    private static String randomText(int length) {
         return new Random(1)
                 .ints(length, 'a', 'z' + 1)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
@@ -219,37 +219,37 @@ class SnapshotTest {
      */
     @Tag("long")
     @Test
-    void restartsWithOnlyTheSnapshotFromTheLeader(TestRun run) throws Exception {
+    void restartsWithInstalledSnapshotAndNoLog(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags(SMALL_SNAPSHOTS).start();
-        ClusterNode away = cluster.followers().get(0);
-        away.kill();
-        List<ClusterNode> others = cluster.except(away);
+        ClusterNode lagging = cluster.followers().get(0);
+        lagging.kill();
+        List<ClusterNode> others = cluster.nodesExcept(lagging);
         String body = "m{text=\"" + "x".repeat(BODY_BYTES) + "\"} 1\n";
         for (int i = 0; i < 200; i++) {
             assertThat(others.get(0).gateway().push("/job/j" + i % 10, body).status())
                     .isEqualTo(200);
         }
         for (ClusterNode other : others) {
-            cluster.cli().require("snapshot", "create", other.name());
+            cluster.cli().runChecked("snapshot", "create", other.name());
         }
-        awaitLogBegins(others, 10);
+        awaitLogPurged(others, 10);
 
-        away.start();
-        TestCluster.awaitReady(away);
+        lagging.start();
+        TestCluster.awaitReady(lagging);
 
-        away.log().awaitSaying(INSTALLED);
-        assertThat(firstLogIndex(away.storage())).as("it has no log").isZero();
-        assertRestartsAsItIs(away, cluster);
+        lagging.log().awaitMessage(INSTALLED);
+        assertThat(firstLogIndex(lagging.storage())).as("it has no log").isZero();
+        assertRestartsFromLocalState(lagging, cluster);
     }
 
     /** Asserts that the node restarts from its installed snapshot, and needs no new snapshot from the leader. */
-    private static void assertRestartsAsItIs(ClusterNode node, TestCluster cluster) throws Exception {
+    private static void assertRestartsFromLocalState(ClusterNode node, TestCluster cluster) throws Exception {
         node.kill();
         node.start();
         TestCluster.awaitReady(node);
 
         cluster.awaitEqualStates();
-        assertThat(node.log().says(INSTALLED)).as("needs another snapshot").isFalse();
+        assertThat(node.log().contains(INSTALLED)).as("needs another snapshot").isFalse();
     }
 
     private static long appliedIndex(ClusterNode node) throws Exception {
@@ -257,9 +257,9 @@ class SnapshotTest {
     }
 
     /** Waits until all given nodes have purged their logs up to and including {@code index}. */
-    private static void awaitLogBegins(List<ClusterNode> nodes, long index) {
+    private static void awaitLogPurged(List<ClusterNode> nodes, long index) {
         for (ClusterNode node : nodes) {
-            Waiting.until(node + " has deleted its log up to " + index, () -> firstLogIndex(node.storage()) > index);
+            Await.until(node + " has deleted its log up to " + index, () -> firstLogIndex(node.storage()) > index);
         }
     }
 
@@ -268,7 +268,7 @@ class SnapshotTest {
      * {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}.
      */
     private static long firstLogIndex(Path storage) throws IOException {
-        return Directories.filesBelow(storage.resolve("raft")).stream()
+        return Directories.listRecursively(storage.resolve("raft")).stream()
                 .map(file -> file.getFileName().toString())
                 .filter(name -> name.matches("log_(inprogress_)?\\d+.*"))
                 .mapToLong(name -> Long.parseLong(name.replaceAll("log_(?:inprogress_)?(\\d+).*", "$1")))

@@ -35,64 +35,64 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class StoppedClusterTest {
-    private static final Path RECORD = Build.root().resolve("node/src/test/resources/formats/v0.1-log7-stopped");
+    private static final Path RECORDING = Build.root().resolve("node/src/test/resources/formats/v0.1-log7-stopped");
     private static final String TOTAL = "runs_total{instance=\"h1\",job=\"b\"}";
     private static final int FIRST_PORT = 11_511;
 
     @Tag("long")
     @Test
-    void startsAndServesWhatWasAcknowledged(TestRun run) throws Exception {
-        TestCluster cluster = recorded(run);
+    void startsAndServesAcknowledgedPushes(TestRun run) throws Exception {
+        TestCluster cluster = unpackRecordedCluster(run);
 
         cluster.startAll();
         cluster.awaitAllReady();
 
-        Map<String, Double> before = values(Files.readString(RECORD.resolve("n1-scrape.txt")));
+        Map<String, Double> before = parseComparableSamples(Files.readString(RECORDING.resolve("n1-scrape.txt")));
         assertThat(before).isNotEmpty();
-        assertThat(commonValues(cluster)).containsAllEntriesOf(before);
+        assertThat(assertSameSamplesOnAllNodes(cluster)).containsAllEntriesOf(before);
 
         Gateway gateway = cluster.node("n1").gateway();
-        Response repeated = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
-        assertThat(repeated.status()).as("%s", repeated).isEqualTo(400);
+        Response retried = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
+        assertThat(retried.status()).as("%s", retried).isEqualTo(400);
         assertThat(gateway.pushAdd("/job/sum/instance/h1", "done_total 1\n").status())
                 .isEqualTo(200);
         assertThat(Exposition.parse(gateway.scrapePushed().text()).samples())
                 .as("the three acknowledged pushes")
                 .containsEntry(TOTAL, 11.0);
-        assertThat(commonValues(cluster)).containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
+        assertThat(assertSameSamplesOnAllNodes(cluster)).containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
 
         assertThat(cluster.node("n3").process().stop()).isZero();
         cluster.awaitEqualStates();
     }
 
-    private static Map<String, Double> commonValues(TestCluster cluster) throws Exception {
-        Set<Map<String, Double>> all = new HashSet<>();
-        for (ClusterNode node : cluster.all()) {
-            all.add(values(node.gateway().scrapePushed().text()));
+    private static Map<String, Double> assertSameSamplesOnAllNodes(TestCluster cluster) throws Exception {
+        Set<Map<String, Double>> distinctSamples = new HashSet<>();
+        for (ClusterNode node : cluster.allNodes()) {
+            distinctSamples.add(parseComparableSamples(node.gateway().scrapePushed().text()));
         }
-        assertThat(all).hasSize(1);
-        return all.iterator().next();
+        assertThat(distinctSamples).hasSize(1);
+        return distinctSamples.iterator().next();
     }
 
     /**
      * Returns a scrape's samples, except for the series on which the recorded members diverge. Fails if a series occurs
      * twice.
      */
-    private static Map<String, Double> values(String scrape) {
+    private static Map<String, Double> parseComparableSamples(String scrape) {
         Map<String, Double> values = new TreeMap<>(Exposition.parse(scrape).samples());
         values.keySet().removeIf(series -> series.startsWith("push_") && series.endsWith("{instance=\"\",job=\"b\"}"));
         values.remove(TOTAL);
         return values;
     }
 
-    private static TestCluster recorded(TestRun run) throws Exception {
+    private static TestCluster unpackRecordedCluster(TestRun run) throws Exception {
         Path directory = run.directory("unpacked");
-        Shell.require(List.of("tar", "-xzf", RECORD.resolve("members.tar.gz").toString(), "-C", directory.toString()));
-        String members = Stream.of(1, 2, 3).map(i -> address(i).member("n" + i)).collect(Collectors.joining(","));
+        Shell.runChecked(List.of("tar", "-xzf", RECORDING.resolve("members.tar.gz").toString(), "-C", directory.toString()));
+        String members = Stream.of(1, 2, 3).map(i -> nodeAddress(i).toMemberSpec("n" + i)).collect(Collectors.joining(","));
         List<ClusterNode> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             String name = "n" + i;
-            NodeAddress address = address(i);
+            NodeAddress address = nodeAddress(i);
             Path storage = directory.resolve("members").resolve(name);
             List<String> flags = List.of(
                     "--cluster.node-id=" + name,
@@ -100,12 +100,12 @@ class StoppedClusterTest {
                     "--web.listen-address=" + address.http(),
                     "--shutdown.delay=0s",
                     "--storage.path=" + storage);
-            nodes.add(new ClusterNode(name, run.node(name, flags), address, new Gateway(address.httpUri()), storage));
+            nodes.add(new ClusterNode(name, run.newNode(name, flags), address, new Gateway(address.httpUri()), storage));
         }
         return TestCluster.of(run.cluster(), nodes);
     }
 
-    private static NodeAddress address(int number) {
+    private static NodeAddress nodeAddress(int number) {
         int port = FIRST_PORT + 3 * (number - 1);
         return new NodeAddress("127.0.0.1", port, port + 1, port + 2);
     }

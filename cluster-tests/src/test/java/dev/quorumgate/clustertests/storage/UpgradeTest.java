@@ -16,7 +16,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -54,20 +54,20 @@ class UpgradeTest {
     private static final int CANNOT_APPLY = 10;
     private static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
     /** The oldest revision whose data and clients later versions must support. */
-    private static final String FIRST_PROMISED = "c496888";
+    private static final String OLDEST_SUPPORTED = "c496888";
 
     /** The second-oldest supported revision. It has rules, but does not limit the work per log entry. */
     private static final String FIRST_WITH_RULES = "bec091d";
 
-    private static final int PUSHES_EACH_PHASE = 60;
+    private static final int PUSHES_PER_PHASE = 60;
     private static final int FIRST_PORT = 11_501;
-    private static final String NEWER = "99";
+    private static final String NEWER_FORMAT = "99";
     private static final byte[] META_KEY = {1};
 
     private final NodeAddress address = NodeAddress.onLoopback();
     private final Gateway gateway = new Gateway(address.httpUri());
 
-    static List<Path> versions() throws IOException {
+    static List<Path> recordedVersions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
             return directories
                     .filter(directory -> Files.exists(directory.resolve("data.tar.gz")))
@@ -77,8 +77,8 @@ class UpgradeTest {
     }
 
     @Test
-    void opensTheDataOfTheOldestVersion(TestRun run) throws Exception {
-        opensTheDataOfAnEarlierVersion(versions().get(0), run);
+    void opensDataDirectoryOfOldestVersion(TestRun run) throws Exception {
+        opensDataDirectoryOfEarlierVersion(recordedVersions().get(0), run);
     }
 
     /**
@@ -87,37 +87,37 @@ class UpgradeTest {
      */
     @Tag("long")
     @ParameterizedTest(name = "{0}")
-    @MethodSource("versions")
-    void opensTheDataOfAnEarlierVersion(Path version, TestRun run) throws Exception {
-        Path data = unpacked(version, run);
+    @MethodSource("recordedVersions")
+    void opensDataDirectoryOfEarlierVersion(Path version, TestRun run) throws Exception {
+        Path data = unpackDataDirectory(version, run);
         // Check the hash offline: a running node immediately records the newest log format, which changes the hash.
-        try (RecoverySources directory = RecoverySources.take(List.of(data))) {
-            assertThat("%016x".formatted(directory.plan().best().contents().hash()))
+        try (RecoverySources directory = RecoverySources.lock(List.of(data))) {
+            assertThat("%016x".formatted(directory.createPlan().bestDirectory().contents().hash()))
                     .isEqualTo(
                             Files.readString(version.resolve("data-hash.txt")).strip());
         }
-        NodeProcess node = node(run, data);
+        NodeProcess node = createNode(run, data);
 
         node.start();
-        Waiting.until("the node is ready", gateway::isReady);
+        Await.until("the node is ready", gateway::isReady);
 
         Response scrape = scrape();
         assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
-        node.log().awaitSaying("the cluster uses log format " + LogFormat.NEWEST);
+        node.log().awaitMessage("the cluster uses log format " + LogFormat.NEWEST);
         assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
         Response written = scrape();
         assertThat(node.stop()).isZero();
         node.start();
-        Waiting.until("the node is ready", gateway::isReady);
+        Await.until("the node is ready", gateway::isReady);
         assertThat(scrape().text()).isEqualTo(written.text()).contains("new{instance=\"\",job=\"new\"} 1\n");
     }
 
     @Test
-    void stopsAtAnEntryOfANewerVersion(TestRun run) throws Exception {
-        Path data = unpacked(FORMATS.resolve("v0.1"), run);
-        Path segment = find(data, "log_inprogress_11");
-        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), UpgradeTest::ofANewerFormat));
-        NodeProcess node = node(run, data);
+    void exitsOnLogEntryWithNewerFormat(TestRun run) throws Exception {
+        Path data = unpackDataDirectory(FORMATS.resolve("v0.1"), run);
+        Path segment = findFile(data, "log_inprogress_11");
+        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), UpgradeTest::withNewerLogFormat));
+        NodeProcess node = createNode(run, data);
 
         node.start();
 
@@ -130,14 +130,14 @@ class UpgradeTest {
     }
 
     @Test
-    void refusesAStoreOfANewerVersion(TestRun run) throws Exception {
-        Path data = unpacked(FORMATS.resolve("v0.1"), run);
-        raiseFormat(find(data, "snapshot.*"));
-        NodeProcess node = node(run, data);
+    void rejectsStoreWithNewerFormat(TestRun run) throws Exception {
+        Path data = unpackDataDirectory(FORMATS.resolve("v0.1"), run);
+        raiseStoreFormat(findFile(data, "snapshot.*"));
+        NodeProcess node = createNode(run, data);
 
         node.start();
 
-        assertRefuses(
+        assertStartupFails(
                 node,
                 "the store in '",
                 "has format 99, this program reads up to " + GroupStore.FORMAT_VERSION
@@ -146,24 +146,24 @@ class UpgradeTest {
     }
 
     @Test
-    void refusesADataDirectoryOfANewerVersion(TestRun run) throws Exception {
-        Path data = unpacked(FORMATS.resolve("v0.1"), run);
+    void rejectsDataDirectoryWithNewerFormat(TestRun run) throws Exception {
+        Path data = unpackDataDirectory(FORMATS.resolve("v0.1"), run);
         Path identity = data.resolve("identity");
-        Files.writeString(identity, Files.readString(identity).replaceFirst("format=\\d+", "format=" + NEWER));
-        NodeProcess node = node(run, data);
+        Files.writeString(identity, Files.readString(identity).replaceFirst("format=\\d+", "format=" + NEWER_FORMAT));
+        NodeProcess node = createNode(run, data);
 
         node.start();
 
-        assertRefuses(node, "'" + identity + "' has format 99", "upgrade it, the data is intact");
+        assertStartupFails(node, "'" + identity + "' has format 99", "upgrade it, the data is intact");
     }
 
     /** The members use the ports from the recorded data directories, which are below the range allocated to tests. */
     @Tag("long")
     @Test
-    void keepsTheMembersOfAnEarlierVersion(TestRun run) throws Exception {
+    void restartsClusterCreatedByEarlierVersion(TestRun run) throws Exception {
         Path directory = run.directory("unpacked");
         Path record = FORMATS.resolve("v0.1/members.tar.gz");
-        Shell.require(List.of("tar", "-xzf", record.toString(), "-C", directory.toString()));
+        Shell.runChecked(List.of("tar", "-xzf", record.toString(), "-C", directory.toString()));
         List<Member> members = Stream.of(1, 2, 3)
                 .map(i -> Member.of(run, i, directory.resolve("members/n" + i)))
                 .toList();
@@ -173,7 +173,7 @@ class UpgradeTest {
                 member.process().start();
             }
             for (Member member : members) {
-                Waiting.until("all are ready", member.gateway()::isReady);
+                Await.until("all are ready", member.gateway()::isReady);
                 assertThat(member.gateway().scrapePushed().text())
                         .contains("a{instance=\"\",job=\"before\"} 1\n", "b{instance=\"\",job=\"behind\"} 2\n");
             }
@@ -185,29 +185,29 @@ class UpgradeTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_PROMISED, FIRST_WITH_RULES})
-    void aRollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
+    @ValueSource(strings = {OLDEST_SUPPORTED, FIRST_WITH_RULES})
+    void rollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
         ComposedCluster compose = ComposedCluster.create(run, older, Map.of());
         compose.startNodes();
         TestCluster cluster = compose.cluster();
         Gateway balancer = compose.startHaProxy();
-        Scenario scenario = Scenario.beginBehind(run, cluster, balancer);
-        PushLoad load = scenario.load(balancer);
-        int oldNodes = cluster.all().size();
+        Scenario scenario = Scenario.startBehindBalancer(run, cluster, balancer);
+        PushLoad load = scenario.startLoad(balancer);
+        int oldNodes = cluster.allNodes().size();
 
-        for (ClusterNode node : cluster.all()) {
-            load.awaitMore(PUSHES_EACH_PHASE);
-            cluster.cli().require("drain", node.name());
+        for (ClusterNode node : cluster.allNodes()) {
+            load.awaitMorePushes(PUSHES_PER_PHASE);
+            cluster.cli().runChecked("drain", node.name());
             assertThat(node.process().stop()).isZero();
-            load.awaitMore(PUSHES_EACH_PHASE);
-            ClusterNode upgraded = compose.upgraded(node, Program.QUORUMGATE);
+            load.awaitMorePushes(PUSHES_PER_PHASE);
+            ClusterNode upgraded = compose.createUpgradedNode(node, Program.QUORUMGATE);
             upgraded.start();
             TestCluster.awaitReady(upgraded);
-            cluster.cli().require("health", "--wait=60s");
+            cluster.cli().runChecked("health", "--wait=60s");
             // Rules need a format that the remaining old nodes cannot read.
             Cli.Result rules = Cli.of(run, List.of(upgraded.address().admin()))
-                    .runWith(
+                    .runWithInput(
                             "rules: [{match: 'job=\"none\"', max_groups: 0, expire_after: 1h}]", "rules", "apply", "-");
             assertThat(rules.exitCode() == 0)
                     .as("%s", rules)
@@ -221,7 +221,7 @@ class UpgradeTest {
                     .contains("\"deleted\":1");
         }
         assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
-        load.awaitMore(PUSHES_EACH_PHASE);
+        load.awaitMorePushes(PUSHES_PER_PHASE);
         // Pushes that the older version rejects are accepted once all members are upgraded.
         assertThat(balancer.push("/job/one", "stated 1\n").status()).isEqualTo(200);
         assertThat(balancer.push("/job/two", "# TYPE stated gauge\nstated 2\n").status())
@@ -229,34 +229,34 @@ class UpgradeTest {
 
         assertThat(balancer.delete("/job/one").status()).isEqualTo(202);
         assertThat(cluster.cli()
-                        .require("group", "restore", "--match={job=\"one\"}")
+                        .runChecked("group", "restore", "--match={job=\"one\"}")
                         .out())
                 .containsPattern("restored +1");
-        scenario.endAndCheck();
+        scenario.stopAndVerify();
     }
 
     /** A non-voter accepts pushes, so the voters must not switch to a log format that would make the non-voter exit. */
     @Tag("long")
     @Test
-    void aNonVoterOfTheOldVersionKeepsWorking(TestRun run) throws Exception {
+    void oldVersionNonVoterKeepsWorkingAfterVoterUpgrade(TestRun run) throws Exception {
         Program older = OlderBuild.of(FIRST_WITH_RULES);
         TestCluster cluster = run.cluster().nodes(1).program(older).start();
         ClusterNode voter = cluster.leader();
-        ClusterNode nonVoter = cluster.join("n2");
+        ClusterNode nonVoter = cluster.addJoiningNode("n2");
         nonVoter.start();
-        cluster.cli().require("member", "add", nonVoter.address().member("n2"), "--wait=30s");
+        cluster.cli().runChecked("member", "add", nonVoter.address().toMemberSpec("n2"), "--wait=30s");
         TestCluster.awaitReady(nonVoter);
         assertThat(voter.process().stop()).isZero();
 
         List<String> flags = List.of(
                 "--cluster.node-id=n1",
-                "--cluster.initial-members=" + voter.address().member("n1"),
+                "--cluster.initial-members=" + voter.address().toMemberSpec("n1"),
                 "--web.listen-address=" + voter.address().http(),
                 "--storage.path=" + voter.storage());
-        run.node("n1-upgraded", flags).start();
-        Waiting.until("the voter is ready", voter.gateway()::isReady);
+        run.newNode("n1-upgraded", flags).start();
+        Await.until("the voter is ready", voter.gateway()::isReady);
 
-        for (int i = 0; i < PUSHES_EACH_PHASE; i++) {
+        for (int i = 0; i < PUSHES_PER_PHASE; i++) {
             assertThat(nonVoter.gateway().push("/job/j", "m " + i + "\n").status())
                     .isEqualTo(200);
             assertThat(nonVoter.gateway().scrapePushed().text()).contains("job=\"j\"} " + i + "\n");
@@ -285,7 +285,7 @@ class UpgradeTest {
                     "--web.listen-address=" + http,
                     "--shutdown.delay=0s",
                     "--storage.path=" + storage);
-            return new Member(run.node("n" + number, flags), new Gateway(URI.create("http://" + http)));
+            return new Member(run.newNode("n" + number, flags), new Gateway(URI.create("http://" + http)));
         }
     }
 
@@ -293,17 +293,17 @@ class UpgradeTest {
         return gateway.get("/metrics?collect%5B%5D=pushed", "text/plain;escaping=allow-utf-8");
     }
 
-    private static void assertRefuses(NodeProcess node, String... words) throws InterruptedException {
+    private static void assertStartupFails(NodeProcess node, String... messageParts) throws InterruptedException {
         assertThat(node.awaitExit()).isEqualTo(CANNOT_START);
         assertThat(node.log().lines())
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: ")
-                .contains(words);
+                .contains(messageParts);
     }
 
-    private NodeProcess node(TestRun run, Path data) {
-        return run.node(
+    private NodeProcess createNode(TestRun run, Path data) {
+        return run.newNode(
                 "n1",
                 List.of(
                         "--web.listen-address=" + address.http(),
@@ -313,15 +313,15 @@ class UpgradeTest {
                         "--storage.path=" + data));
     }
 
-    private static Path unpacked(Path version, TestRun run) throws Exception {
+    private static Path unpackDataDirectory(Path version, TestRun run) throws Exception {
         Path directory = run.directory("unpacked");
-        Shell.require(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", directory.toString()));
+        Shell.runChecked(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", directory.toString()));
         return directory.resolve("data");
     }
 
-    private static Path find(Path directory, String name) throws IOException {
+    private static Path findFile(Path directory, String namePattern) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.getFileName().toString().matches(name))
+            return files.filter(file -> file.getFileName().toString().matches(namePattern))
                     .findFirst()
                     .orElseThrow();
         }
@@ -331,10 +331,10 @@ class UpgradeTest {
      * Returns a copy of the entry with an unsupported log format. The format is the entry's first field: a tag byte and
      * a number below 128.
      */
-    private static LogEntryProto ofANewerFormat(LogEntryProto entry) {
+    private static LogEntryProto withNewerLogFormat(LogEntryProto entry) {
         StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
         byte[] data = command.getLogData().toByteArray();
-        data[1] = Byte.parseByte(NEWER);
+        data[1] = Byte.parseByte(NEWER_FORMAT);
         return entry.toBuilder()
                 .setStateMachineLogEntry(command.toBuilder().setLogData(ByteString.copyFrom(data)))
                 .build();
@@ -344,14 +344,14 @@ class UpgradeTest {
      * Sets a snapshot's store format to an unsupported version. Drops the metadata record's trailing checksum, which
      * the previous version did not write.
      */
-    private static void raiseFormat(Path snapshot) throws Exception {
+    private static void raiseStoreFormat(Path snapshot) throws Exception {
         RocksDB.loadLibrary();
         try (Options options = new Options();
                 RocksDB database = RocksDB.open(options, snapshot.toString())) {
             byte[] meta = database.get(META_KEY);
             byte[] newer = new byte[meta.length - 1 - Long.BYTES];
             System.arraycopy(meta, 0, newer, 0, newer.length);
-            newer[1] = Byte.parseByte(NEWER);
+            newer[1] = Byte.parseByte(NEWER_FORMAT);
             database.put(META_KEY, newer);
         }
     }

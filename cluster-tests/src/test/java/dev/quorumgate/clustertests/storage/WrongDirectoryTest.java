@@ -27,20 +27,20 @@ class WrongDirectoryTest {
 
     @Tag("long")
     @Test
-    void refusesToStartWithoutItsVoteOrItsLog(TestRun run) throws Exception {
+    void failsToStartWithoutVoteFileOrLog(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         push(cluster.leader(), "before");
         ClusterNode node = cluster.followers().get(0);
         assertThat(node.process().stop()).isZero(); // takes a snapshot
         Path raft = node.storage().resolve("raft");
-        Path group = list(raft, "").get(0);
+        Path group = listFiles(raft, "").get(0);
 
-        assertRefusesWithout(
-                list(raft, ""), node, "lacks 'raft/" + group.getFileName() + "', the directory of its cluster");
-        assertRefusesWithout(list(group, "current"), node, "/current/raft-meta' with the term and the vote");
-        assertRefusesWithout(
-                list(group.resolve("current"), "raft-meta"), node, "raft-meta' with the term and the vote");
-        assertRefusesWithout(list(group.resolve("current"), "log_"), node, "/current/log_*' with the log");
+        assertStartupFailsWithout(
+                listFiles(raft, ""), node, "lacks 'raft/" + group.getFileName() + "', the directory of its cluster");
+        assertStartupFailsWithout(listFiles(group, "current"), node, "/current/raft-meta' with the term and the vote");
+        assertStartupFailsWithout(
+                listFiles(group.resolve("current"), "raft-meta"), node, "raft-meta' with the term and the vote");
+        assertStartupFailsWithout(listFiles(group.resolve("current"), "log_"), node, "/current/log_*' with the log");
 
         node.start();
         TestCluster.awaitReady(node);
@@ -49,15 +49,15 @@ class WrongDirectoryTest {
 
     @Tag("long")
     @Test
-    void theDirectoryOfAnEarlierClusterDoesNotReplaceTheDataOfTheNewOne(TestRun run) throws Exception {
+    void directoryFromEarlierClusterDoesNotOverwriteCurrentData(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
         for (int i = 0; i < 4 * GROUPS; i++) {
             push(cluster.node("n1"), "old" + i); // a longer log than the new cluster will have
         }
-        stop(cluster.all());
-        Path old = run.directory("old").resolve("n1");
-        Files.move(cluster.node("n1").storage(), old);
-        for (ClusterNode node : cluster.all()) {
+        stop(cluster.allNodes());
+        Path oldStorage = run.directory("old").resolve("n1");
+        Files.move(cluster.node("n1").storage(), oldStorage);
+        for (ClusterNode node : cluster.allNodes()) {
             Directories.delete(node.storage());
         }
         cluster.startAll();
@@ -68,13 +68,13 @@ class WrongDirectoryTest {
         ClusterNode first = cluster.node("n1");
         ClusterNode second = cluster.node("n2");
         stop(List.of(first, cluster.node("n3")));
-        Path right = run.directory("right").resolve("n1");
-        Files.move(first.storage(), right);
-        Files.move(old, first.storage());
+        Path currentStorage = run.directory("right").resolve("n1");
+        Files.move(first.storage(), currentStorage);
+        Files.move(oldStorage, first.storage());
 
         first.start();
 
-        assertRefuses(
+        assertStartupFails(
                 first,
                 "'n2' at " + second.address().admin() + " knows member 'n1' by a different data directory",
                 "Put back the data directory that 'n1' last used",
@@ -89,8 +89,8 @@ class WrongDirectoryTest {
         TestCluster.awaitReady(cluster.node("n3"));
         assertThat(first.gateway().isReady()).isFalse();
         first.kill();
-        Files.move(first.storage(), old);
-        Files.move(right, first.storage());
+        Files.move(first.storage(), oldStorage);
+        Files.move(currentStorage, first.storage());
         first.start();
         TestCluster.awaitReady(first);
         assertThat(cluster.awaitEqualStates().text())
@@ -111,7 +111,7 @@ class WrongDirectoryTest {
         }
     }
 
-    private static List<Path> list(Path directory, String prefix) throws IOException {
+    private static List<Path> listFiles(Path directory, String prefix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix))
                     .filter(file -> !file.toString().endsWith(".conf"))
@@ -120,25 +120,25 @@ class WrongDirectoryTest {
     }
 
     /** Moves the given files away, asserts that the node fails to start, and puts the files back. */
-    private static void assertRefusesWithout(List<Path> parts, ClusterNode node, String words) throws Exception {
-        assertThat(parts).isNotEmpty();
-        Path away = Files.createTempDirectory(node.storage().getParent(), "away");
-        for (Path part : parts) {
-            Files.move(part, away.resolve(part.getFileName()));
+    private static void assertStartupFailsWithout(List<Path> files, ClusterNode node, String message) throws Exception {
+        assertThat(files).isNotEmpty();
+        Path tempDirectory = Files.createTempDirectory(node.storage().getParent(), "away");
+        for (Path file : files) {
+            Files.move(file, tempDirectory.resolve(file.getFileName()));
         }
         node.start();
-        assertRefuses(node, words, "If it was moved away, put it back", "quorumgate member replace " + node);
-        for (Path part : parts) {
-            Files.move(away.resolve(part.getFileName()), part);
+        assertStartupFails(node, message, "If it was moved away, put it back", "quorumgate member replace " + node);
+        for (Path file : files) {
+            Files.move(tempDirectory.resolve(file.getFileName()), file);
         }
     }
 
-    private static void assertRefuses(ClusterNode node, String... words) throws InterruptedException {
+    private static void assertStartupFails(ClusterNode node, String... messageParts) throws InterruptedException {
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
         assertThat(node.log().lines())
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: ")
-                .contains(words);
+                .contains(messageParts);
     }
 }

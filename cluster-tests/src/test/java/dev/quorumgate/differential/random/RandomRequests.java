@@ -48,112 +48,112 @@ public final class RandomRequests {
     private static final List<String> ACCEPTED_ENCODINGS = List.of(
             "gzip", "identity", "gzip;q=0", "*", "GZIP", "deflate", "gzip, identity", "identity;q=0.5, gzip", "");
 
-    private final Chance chance;
+    private final SeededRandom random;
     private final RandomTargets targets;
-    private final RandomTexts texts;
-    private final RandomMessages messages;
-    private final Damage damage;
+    private final RandomTextBodies textBodies;
+    private final RandomProtobufBodies protobufBodies;
+    private final BodyMutator mutator;
 
     private RandomRequests(long seed) {
-        this.chance = new Chance(seed);
-        this.targets = new RandomTargets(chance);
-        this.texts = new RandomTexts(chance);
-        this.messages = new RandomMessages(chance);
-        this.damage = new Damage(chance);
+        this.random = new SeededRandom(seed);
+        this.targets = new RandomTargets(random);
+        this.textBodies = new RandomTextBodies(random);
+        this.protobufBodies = new RandomProtobufBodies(random);
+        this.mutator = new BodyMutator(random);
     }
 
-    public static List<Request> of(long seed) {
-        RandomRequests random = new RandomRequests(seed);
-        int length = 1 + random.chance.below(LENGTH_MAX);
+    public static List<Request> generate(long seed) {
+        RandomRequests generator = new RandomRequests(seed);
+        int length = 1 + generator.random.nextInt(LENGTH_MAX);
         List<Request> requests = new ArrayList<>();
         for (int i = 0; i < length; i++) {
-            requests.add(random.next());
+            requests.add(generator.nextRequest());
         }
-        requests.add(scrapeOfMessages());
+        requests.add(protobufScrapeRequest());
         requests.add(Request.of("GET", "/api/v1/metrics"));
         return requests;
     }
 
     /** Returns a request for a protobuf scrape, which also exposes pushed data that the text format omits. */
-    static Request scrapeOfMessages() {
+    static Request protobufScrapeRequest() {
         return Request.of("GET", "/metrics?collect[]=pushed", "Accept: " + PROTOBUF);
     }
 
-    private Request next() {
-        return switch (chance.below(20)) {
+    private Request nextRequest() {
+        return switch (random.nextInt(20)) {
             case 0 ->
-                Request.of(chance.of("GET", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "HEAD"), targets.other());
-            case 1 -> Request.of(chance.of("GET", "OPTIONS", "PATCH", "HEAD"), targets.group());
-            case 2 -> scrape();
-            case 3, 4 -> Request.delete(targets.group());
-            default -> push();
+                Request.of(random.pick("GET", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "HEAD"), targets.nextNonGroupPath());
+            case 1 -> Request.of(random.pick("GET", "OPTIONS", "PATCH", "HEAD"), targets.nextGroupPath());
+            case 2 -> randomScrape();
+            case 3, 4 -> Request.delete(targets.nextGroupPath());
+            default -> randomPush();
         };
     }
 
-    private Request scrape() {
+    private Request randomScrape() {
         List<String> headers = new ArrayList<>();
-        if (!chance.oneIn(4)) {
-            headers.add("Accept: " + chance.of(ACCEPTS));
+        if (!random.oneIn(4)) {
+            headers.add("Accept: " + random.pick(ACCEPTS));
         }
-        if (chance.oneIn(3)) {
-            headers.add("Accept-Encoding: " + chance.of(ACCEPTED_ENCODINGS));
+        if (random.oneIn(3)) {
+            headers.add("Accept-Encoding: " + random.pick(ACCEPTED_ENCODINGS));
         }
         return Request.of("GET", "/metrics", headers.toArray(String[]::new));
     }
 
-    private Request push() {
-        boolean protobuf = chance.oneIn(4);
-        ByteString body = protobuf ? messages.body() : ByteString.copyFromUtf8(texts.body());
-        if (chance.oneIn(6)) {
-            body = damage.of(body);
-        } else if (!protobuf && chance.oneIn(6)) {
-            body = ByteString.copyFromUtf8(damage.line());
+    private Request randomPush() {
+        boolean protobuf = random.oneIn(4);
+        ByteString body = protobuf ? protobufBodies.nextBody() : ByteString.copyFromUtf8(textBodies.nextBody());
+        if (random.oneIn(6)) {
+            body = mutator.mutate(body);
+        } else if (!protobuf && random.oneIn(6)) {
+            body = ByteString.copyFromUtf8(mutator.randomEdgeCase());
         }
         List<String> headers = new ArrayList<>();
         if (protobuf) {
-            headers.add("Content-Type: " + chance.of(PROTOBUF_TYPES));
-        } else if (chance.oneIn(3)) {
-            headers.add("Content-Type: " + chance.of(TEXT_TYPES));
+            headers.add("Content-Type: " + random.pick(PROTOBUF_TYPES));
+        } else if (random.oneIn(3)) {
+            headers.add("Content-Type: " + random.pick(TEXT_TYPES));
         }
-        if (chance.oneIn(8)) {
-            body = encoded(body, headers);
+        if (random.oneIn(8)) {
+            body = applyRandomEncoding(body, headers);
         }
-        return new Request(chance.oneIn(3) ? "POST" : "PUT", targets.group(), headers, body);
+        return new Request(random.oneIn(3) ? "POST" : "PUT", targets.nextGroupPath(), headers, body);
     }
 
-    private ByteString encoded(ByteString body, List<String> headers) {
+    private ByteString applyRandomEncoding(ByteString body, List<String> headers) {
         String encoding =
-                chance.of("gzip", "gzip", "snappy", "GZIP", "identity", "deflate", "x-gzip", "zstd", "gzip, gzip");
+                random.pick("gzip", "gzip", "snappy", "GZIP", "identity", "deflate", "x-gzip", "zstd", "gzip, gzip");
         headers.add("Content-Encoding: " + encoding);
-        ByteString coded = switch (encoding) {
-            case "gzip", "GZIP", "x-gzip" -> chance.oneIn(6) ? gzip(body).concat(gzip(body)) : gzip(body);
+        ByteString encoded = switch (encoding) {
+            case "gzip", "GZIP", "x-gzip" -> random.oneIn(6) ? gzip(body).concat(gzip(body)) : gzip(body);
             case "snappy" -> snappy(body);
             default -> body;
         };
-        return switch (chance.below(12)) {
-            case 0 -> damage.of(coded);
-            case 1 -> coded.substring(0, chance.below(coded.size() + 1));
+        return switch (random.nextInt(12)) {
+            case 0 -> mutator.mutate(encoded);
+            case 1 -> encoded.substring(0, random.nextInt(encoded.size() + 1));
             case 2 -> body;
             case 3 -> ByteString.EMPTY;
-            default -> coded;
+            default -> encoded;
         };
     }
 
-    private interface Wrapping {
-        OutputStream around(OutputStream out) throws IOException;
+    private interface Compressor {
+        OutputStream wrap(OutputStream out) throws IOException;
     }
 
     private static ByteString gzip(ByteString body) {
-        return wrapped(body, GZIPOutputStream::new);
+        return compress(body, GZIPOutputStream::new);
     }
 
     private static ByteString snappy(ByteString body) {
-        return wrapped(body, SnappyFramedOutputStream::new);
+        return compress(body, SnappyFramedOutputStream::new);
     }
 
-    private static ByteString wrapped(ByteString body, Wrapping wrapping) {
+    private static ByteString compress(ByteString body, Compressor compressor) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (OutputStream out = wrapping.around(bytes)) {
+        try (OutputStream out = compressor.wrap(bytes)) {
             body.writeTo(out);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);

@@ -11,7 +11,7 @@ import java.util.List;
 final class RandomTargets {
     private static final int LABELS_MAX = 3;
     private static final List<String> NAMES = List.of("instance", "x", "y", "x", "instance", "le", "quantile", "job");
-    private static final List<String> ODD_NAMES = List.of(
+    private static final List<String> UNUSUAL_NAMES = List.of(
             "1x",
             "x-y",
             "x:y",
@@ -34,7 +34,7 @@ final class RandomTargets {
             "x%40base64",
             "é");
     private static final List<String> VALUES = List.of("1", "2", "i", "a", "");
-    private static final List<String> ODD_VALUES = List.of(
+    private static final List<String> UNUSUAL_VALUES = List.of(
             "a+b",
             "a%20b",
             "%2F",
@@ -120,47 +120,47 @@ final class RandomTargets {
             "/metrics/job/a/..",
             "/metrics/job/%2e%2e/a");
 
-    private final Chance chance;
+    private final SeededRandom random;
 
-    RandomTargets(Chance chance) {
-        this.chance = chance;
+    RandomTargets(SeededRandom random) {
+        this.random = random;
     }
 
     /** Returns a path that does not address a group, or is not in canonical form. */
-    String other() {
-        return chance.of(OTHER_TARGETS);
+    String nextNonGroupPath() {
+        return random.pick(OTHER_TARGETS);
     }
 
-    String group() {
-        boolean odd = chance.oneIn(4);
+    String nextGroupPath() {
+        boolean unusual = random.oneIn(4);
         StringBuilder target = new StringBuilder("/metrics");
-        job(target, odd);
-        int labels = chance.oneIn(3) ? 0 : chance.below(LABELS_MAX);
+        appendJob(target, unusual);
+        int labels = random.oneIn(3) ? 0 : random.nextInt(LABELS_MAX);
         for (int i = 0; i < labels; i++) {
-            label(target, odd && chance.oneIn(2));
+            appendLabel(target, unusual && random.oneIn(2));
         }
-        if (chance.oneIn(16)) {
-            target.append(chance.of("/", "/instance", "//", "/x/y/", "?a=b", "/instance/", "/x@base64/"));
+        if (random.oneIn(16)) {
+            target.append(random.pick("/", "/instance", "//", "/x/y/", "?a=b", "/instance/", "/x@base64/"));
         }
-        return chance.oneIn(25) ? deformed(target.toString()) : target.toString();
+        return random.oneIn(25) ? mutatePath(target.toString()) : target.toString();
     }
 
-    private void job(StringBuilder target, boolean odd) {
-        if (chance.oneIn(8)) {
-            target.append("/job@base64/").append(odd ? chance.of(BAD_BASE64) : base64(chance.of("a", "b", "a/b", "ü")));
+    private void appendJob(StringBuilder target, boolean unusual) {
+        if (random.oneIn(8)) {
+            target.append("/job@base64/").append(unusual ? random.pick(BAD_BASE64) : encodeBase64(random.pick("a", "b", "a/b", "ü")));
         } else {
-            target.append("/job/").append(odd && chance.oneIn(4) ? chance.of(ODD_VALUES) : chance.of("a", "b", "c"));
+            target.append("/job/").append(unusual && random.oneIn(4) ? random.pick(UNUSUAL_VALUES) : random.pick("a", "b", "c"));
         }
     }
 
-    private void label(StringBuilder target, boolean odd) {
-        String name = odd && chance.oneIn(2) ? chance.of(ODD_NAMES) : chance.of(NAMES);
+    private void appendLabel(StringBuilder target, boolean unusual) {
+        String name = unusual && random.oneIn(2) ? random.pick(UNUSUAL_NAMES) : random.pick(NAMES);
         target.append('/').append(name);
-        String value = chance.of(VALUES);
-        if (value.isEmpty() || chance.oneIn(6)) {
-            target.append("@base64/").append(odd && chance.oneIn(2) ? chance.of(BAD_BASE64) : base64(value));
+        String value = random.pick(VALUES);
+        if (value.isEmpty() || random.oneIn(6)) {
+            target.append("@base64/").append(unusual && random.oneIn(2) ? random.pick(BAD_BASE64) : encodeBase64(value));
         } else {
-            target.append('/').append(odd ? chance.of(ODD_VALUES) : value);
+            target.append('/').append(unusual ? random.pick(UNUSUAL_VALUES) : value);
         }
     }
 
@@ -168,18 +168,18 @@ final class RandomTargets {
      * Encodes a value as URL-safe base64, randomly with or without padding. An empty value becomes padding only, as
      * clients send it.
      */
-    private String base64(String value) {
+    private String encodeBase64(String value) {
         String padded = Base64.getUrlEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
-        return value.isEmpty() ? chance.of("=", "==") : chance.oneIn(2) ? padded : padded.replace("=", "");
+        return value.isEmpty() ? random.pick("=", "==") : random.oneIn(2) ? padded : padded.replace("=", "");
     }
 
     /** Inserts an extra slash or a dot segment, possibly percent-encoded, at a random position in the path. */
-    private String deformed(String target) {
-        int slash = target.indexOf('/', chance.below(target.length()));
+    private String mutatePath(String target) {
+        int slash = target.indexOf('/', random.nextInt(target.length()));
         if (slash < 0) {
             return target + "/";
         }
-        String inserted = chance.of("/", "//", "/.", "/..", "/%2e", "%2F", "/x/..");
+        String inserted = random.pick("/", "//", "/.", "/..", "/%2e", "%2F", "/x/..");
         return target.substring(0, slash) + inserted + target.substring(slash);
     }
 }

@@ -33,17 +33,17 @@ public final class HttpConnection implements Closeable {
      * then close the connection, which would lose the next request.
      */
     public Reply send(Request request) throws IOException {
-        Socket used = connected();
-        boolean again = false;
+        Socket connection = ensureConnected();
+        boolean keepAlive = false;
         try {
-            used.getOutputStream().write(request.bytes("127.0.0.1:" + port));
-            Reply reply = read(request.method().equals("HEAD"));
-            again = reply.status() < 300 && !reply.header("Connection").equalsIgnoreCase("close");
+            connection.getOutputStream().write(request.toBytes("127.0.0.1:" + port));
+            Reply reply = readResponse(request.method().equals("HEAD"));
+            keepAlive = reply.status() < 300 && !reply.header("Connection").equalsIgnoreCase("close");
             return reply;
         } catch (IOException e) {
             return Reply.NONE;
         } finally {
-            if (!again) {
+            if (!keepAlive) {
                 close();
             }
         }
@@ -57,51 +57,51 @@ public final class HttpConnection implements Closeable {
         }
     }
 
-    private Socket connected() throws IOException {
+    private Socket ensureConnected() throws IOException {
         if (socket != null) {
             return socket;
         }
-        Socket fresh = new Socket();
-        fresh.setTcpNoDelay(true);
-        fresh.setSoTimeout(TIMEOUT_MILLIS);
-        fresh.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
-        in = new BufferedInputStream(fresh.getInputStream(), 64 << 10);
-        socket = fresh;
-        return fresh;
+        Socket newSocket = new Socket();
+        newSocket.setTcpNoDelay(true);
+        newSocket.setSoTimeout(TIMEOUT_MILLIS);
+        newSocket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
+        in = new BufferedInputStream(newSocket.getInputStream(), 64 << 10);
+        socket = newSocket;
+        return newSocket;
     }
 
-    private Reply read(boolean toHead) throws IOException {
+    private Reply readResponse(boolean isHeadRequest) throws IOException {
         while (true) {
-            int status = Integer.parseInt(line().split(" ", 3)[1]);
+            int status = Integer.parseInt(readLine().split(" ", 3)[1]);
             Map<String, String> headers = new HashMap<>();
-            for (String line = line(); !line.isEmpty(); line = line()) {
+            for (String line = readLine(); !line.isEmpty(); line = readLine()) {
                 int colon = line.indexOf(':');
                 headers.putIfAbsent(
                         line.substring(0, colon).toLowerCase(Locale.ROOT),
                         line.substring(colon + 1).strip());
             }
             if (status >= 200) {
-                return new Reply(status, headers, toHead ? ByteString.EMPTY : body(headers));
+                return new Reply(status, headers, isHeadRequest ? ByteString.EMPTY : readBody(headers));
             }
         }
     }
 
-    private ByteString body(Map<String, String> headers) throws IOException {
+    private ByteString readBody(Map<String, String> headers) throws IOException {
         if (headers.getOrDefault("transfer-encoding", "").equalsIgnoreCase("chunked")) {
-            ByteString all = ByteString.EMPTY;
+            ByteString body = ByteString.EMPTY;
             while (true) {
-                int length = Integer.parseInt(line().split(";", 2)[0].strip(), 16);
-                all = all.concat(exactly(length));
-                if (!line().isEmpty() || length == 0) {
-                    return all;
+                int length = Integer.parseInt(readLine().split(";", 2)[0].strip(), 16);
+                body = body.concat(readExactly(length));
+                if (!readLine().isEmpty() || length == 0) {
+                    return body;
                 }
             }
         }
         String length = headers.get("content-length");
-        return length == null ? ByteString.readFrom(in) : exactly(Integer.parseInt(length));
+        return length == null ? ByteString.readFrom(in) : readExactly(Integer.parseInt(length));
     }
 
-    private ByteString exactly(int length) throws IOException {
+    private ByteString readExactly(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
             throw new EOFException("the connection ended within a body");
@@ -109,7 +109,7 @@ public final class HttpConnection implements Closeable {
         return ByteString.copyFrom(bytes);
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {

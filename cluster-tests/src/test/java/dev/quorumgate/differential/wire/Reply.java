@@ -27,10 +27,10 @@ public record Reply(int status, Map<String, String> headers, ByteString body) {
 
     /** Returns the decompressed body, with one character per byte. */
     public String text() {
-        return content().toString(StandardCharsets.ISO_8859_1);
+        return decompressedBody().toString(StandardCharsets.ISO_8859_1);
     }
 
-    public ByteString content() {
+    public ByteString decompressedBody() {
         if (!header("Content-Encoding").equals("gzip")) {
             return body;
         }
@@ -53,6 +53,6 @@ public record Reply(int status, Map<String, String> headers, ByteString body) {
         String type = header("Content-Type");
         String location = header("Location");
         return status + (type.isEmpty() ? "" : " " + type) + (location.isEmpty() ? "" : " → " + location) + " '"
-                + Printable.of(text()) + "'";
+                + ByteEscaper.escape(text()) + "'";
     }
 }

@@ -18,7 +18,7 @@ import org.xerial.snappy.SnappyFramedInputStream;
  * @param headers the header lines without line endings, excluding connection headers and {@code Content-Length}
  */
 public record Request(String method, String target, List<String> headers, ByteString body) {
-    private static final int SHOWN_BODY_MAX = 2000;
+    private static final int PRINTED_BODY_MAX = 2000;
 
     /**
      * Matches the delimited protobuf content type. The gateways parse bodies with any other protobuf content type as
@@ -49,16 +49,16 @@ public record Request(String method, String target, List<String> headers, ByteSt
         return of("DELETE", target);
     }
 
-    public Request withBody(ByteString other) {
-        return new Request(method, target, headers, other);
+    public Request withBody(ByteString newBody) {
+        return new Request(method, target, headers, newBody);
     }
 
     /** Returns whether the request is a push or a deletion. */
-    public boolean writes() {
-        return pushes() || method.equals("DELETE");
+    public boolean isWrite() {
+        return isPush() || method.equals("DELETE");
     }
 
-    public boolean pushes() {
+    public boolean isPush() {
         return method.equals("PUT") || method.equals("POST");
     }
 
@@ -68,36 +68,36 @@ public record Request(String method, String target, List<String> headers, ByteSt
     }
 
     /** Returns as much of the body as can be decompressed, with one character per byte. */
-    public String plainBody() {
-        return plain().toString(StandardCharsets.ISO_8859_1);
+    public String bodyText() {
+        return decompressedBody().toString(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns as much of the body as can be decompressed. */
-    ByteString plain() {
+    ByteString decompressedBody() {
         String encoding = header("Content-Encoding").orElse("").toLowerCase(Locale.ROOT);
-        ByteString.Output read = ByteString.newOutput();
+        ByteString.Output decompressed = ByteString.newOutput();
         try (InputStream in = switch (encoding) {
             case "gzip" -> new GZIPInputStream(body.newInput());
             case "snappy" -> new SnappyFramedInputStream(body.newInput());
             default -> body.newInput();
         }) {
-            in.transferTo(read);
+            in.transferTo(decompressed);
         } catch (IOException e) {
             // The body is truncated or corrupt. Keep the bytes read so far, as the Pushgateway does.
         }
-        return read.toByteString();
+        return decompressed.toByteString();
     }
 
     public Optional<String> header(String name) {
-        String start = name.toLowerCase(Locale.ROOT) + ":";
+        String prefix = name.toLowerCase(Locale.ROOT) + ":";
         return headers.stream()
-                .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(start))
-                .map(line -> line.substring(start.length()).strip())
+                .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(prefix))
+                .map(line -> line.substring(prefix.length()).strip())
                 .findFirst();
     }
 
     /** Serializes the request as HTTP/1.1. */
-    byte[] bytes(String host) {
+    byte[] toBytes(String host) {
         StringBuilder head = new StringBuilder();
         head.append(method)
                 .append(' ')
@@ -106,21 +106,21 @@ public record Request(String method, String target, List<String> headers, ByteSt
                 .append(host)
                 .append("\r\n");
         headers.forEach(line -> head.append(line).append("\r\n"));
-        if (!body.isEmpty() || writes()) {
+        if (!body.isEmpty() || isWrite()) {
             head.append("Content-Length: ").append(body.size()).append("\r\n");
         }
-        ByteString start = ByteString.copyFrom(head.append("\r\n").toString(), StandardCharsets.ISO_8859_1);
-        return start.concat(body).toByteArray();
+        ByteString headBytes = ByteString.copyFrom(head.append("\r\n").toString(), StandardCharsets.ISO_8859_1);
+        return headBytes.concat(body).toByteArray();
     }
 
     /** Describes the request on one line, with unprintable bytes escaped and a long body truncated. */
     @Override
     public String toString() {
-        String text = Printable.of(body);
-        String shown = text.length() > SHOWN_BODY_MAX
-                ? text.substring(0, SHOWN_BODY_MAX) + "… (" + body.size() + " bytes)"
+        String text = ByteEscaper.escape(body);
+        String printedBody = text.length() > PRINTED_BODY_MAX
+                ? text.substring(0, PRINTED_BODY_MAX) + "… (" + body.size() + " bytes)"
                 : text;
-        return method + " " + Printable.of(target) + (headers.isEmpty() ? "" : " " + headers)
-                + (body.isEmpty() ? "" : " '" + shown + "'");
+        return method + " " + ByteEscaper.escape(target) + (headers.isEmpty() ? "" : " " + headers)
+                + (body.isEmpty() ? "" : " '" + printedBody + "'");
     }
 }

@@ -75,16 +75,16 @@ public final class Cli {
     private static final List<String> COMMANDS = CommandGroups.commands();
 
     /** A strong reference, because the logger would lose its log level if it were garbage collected. */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
+    private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
 
     private Cli() {}
 
     /** Runs a command and returns its exit code. */
     public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
-        GRPC.setLevel(Level.OFF); // a failed call reports the same error
+        GRPC_LOGGER.setLevel(Level.OFF); // a failed call reports the same error
         CommandLine root = arguments.isEmpty() || !COMMANDS.contains(arguments.get(0))
-                ? tree().addSubcommand("serve", new Root()) // only so that it can be suggested
-                : treeOf(arguments.get(0));
+                ? buildCommandTree().addSubcommand("serve", new RootCommand()) // only so that it can be suggested
+                : buildTreeWith(arguments.get(0));
         try {
             return root.setOut(out).setErr(err).execute(arguments.toArray(String[]::new));
         } finally {
@@ -95,48 +95,48 @@ public final class Cli {
 
     /** Returns the top-level help text, which lists the commands. */
     public static String usage() {
-        return tree().getUsageMessage(Ansi.OFF);
+        return buildCommandTree().getUsageMessage(Ansi.OFF);
     }
 
     /** Returns the output of {@code quorumgate help flags}. */
     public static String sharedFlags() {
-        CommandLine any = new CommandLine(new StatusCommand());
+        CommandLine sampleCommand = new CommandLine(new StatusCommand());
         return "Flags that most commands share:\n"
-                + new CommandHelp(any.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF))
+                + new CommandHelp(sampleCommand.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF))
                         .sharedOptionList();
     }
 
-    static Set<String> commands() {
+    static Set<String> commandNames() {
         return Set.copyOf(COMMANDS);
     }
 
     static Set<String> subcommandsOf(String command) {
-        return command(command).getSubcommands().keySet();
+        return createCommand(command).getSubcommands().keySet();
     }
 
     /** Builds the complete command tree. */
-    public static CommandLine tree() {
-        return treeOf(COMMANDS.toArray(String[]::new));
+    public static CommandLine buildCommandTree() {
+        return buildTreeWith(COMMANDS.toArray(String[]::new));
     }
 
     /**
      * Builds a tree with only the given top-level commands, because building all commands takes longer than running
      * most of them.
      */
-    private static CommandLine treeOf(String... commands) {
-        CommandLine root = new CommandLine(new Root());
-        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
+    private static CommandLine buildTreeWith(String... commands) {
+        CommandLine root = new CommandLine(new RootCommand());
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::renderCommandList);
         for (String command : commands) {
-            root.addSubcommand(command, command(command));
+            root.addSubcommand(command, createCommand(command));
         }
         return root.setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
                 .setHelpFactory(CommandHelp::new)
-                .setParameterExceptionHandler(Cli::mistaken)
-                .setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, command));
+                .setParameterExceptionHandler(Cli::handleUsageError)
+                .setExecutionExceptionHandler((failure, command, parsed) -> handleFailure(failure, command));
     }
 
-    private static CommandLine command(String name) {
+    private static CommandLine createCommand(String name) {
         return switch (name) {
             case "status" -> new CommandLine(new StatusCommand());
             case "health" -> new CommandLine(new HealthCommand());
@@ -217,14 +217,14 @@ public final class Cli {
             case "doctor" -> new CommandLine(new DoctorCommand());
             case "import" -> new CommandLine(new ImportCommand());
             case "version" -> new CommandLine(new VersionCommand());
-            case "completion" -> new CommandLine(new CompletionCommand(Cli::tree));
+            case "completion" -> new CommandLine(new CompletionCommand(Cli::buildCommandTree));
             default -> throw new IllegalArgumentException("no verb '" + name + "'");
         };
     }
 
-    private static int mistaken(CommandLine.ParameterException error, String[] arguments) {
+    private static int handleUsageError(CommandLine.ParameterException error, String[] arguments) {
         CommandLine command = error.getCommandLine();
-        command.getErr().println(NAME + ": " + describe(error));
+        command.getErr().println(NAME + ": " + describeUsageError(error));
         CommandLine.UnmatchedArgumentException.printSuggestions(error, command.getErr());
         command.getErr()
                 .println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the "
@@ -232,30 +232,30 @@ public final class Cli {
         return ExitCode.USAGE.number();
     }
 
-    private static String describe(CommandLine.ParameterException error) {
+    private static String describeUsageError(CommandLine.ParameterException error) {
         if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
             List<String> unknown = unmatched.getUnmatched();
             boolean isFlag = unknown.get(0).startsWith("-");
-            boolean isCommand = error.getCommandLine().getSubcommands().size() > 0;
-            if (isCommand && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
+            boolean expectsCommand = error.getCommandLine().getSubcommands().size() > 0;
+            if (expectsCommand && isFlag && SubcommandFinder.isCommonFlag(unknown.get(0))) {
                 return "expected a command";
             }
-            return (isFlag ? "unknown flag " : isCommand ? "unknown command " : "unexpected argument ") + "'"
+            return (isFlag ? "unknown flag " : expectsCommand ? "unknown command " : "unexpected argument ") + "'"
                     + unknown.get(0) + "'";
         }
         return String.valueOf(error.getMessage());
     }
 
-    private static int failed(Exception failure, CommandLine command) {
+    private static int handleFailure(Exception failure, CommandLine command) {
         CliException reported;
-        if (failure instanceof CliException known) {
-            reported = known;
+        if (failure instanceof CliException cliFailure) {
+            reported = cliFailure;
         } else if (failure instanceof StatusRuntimeException status) {
-            reported = ServerErrors.of(status);
+            reported = ServerErrors.toCliException(status);
         } else if (failure instanceof CommandLine.ParameterException error) {
-            return mistaken(error, new String[0]);
-        } else if (failure instanceof IOException of) {
-            reported = new CliException(ExitCode.FAILED, FileFailure.describe(of));
+            return handleUsageError(error, new String[0]);
+        } else if (failure instanceof IOException ioFailure) {
+            reported = new CliException(ExitCode.FAILED, FileFailure.describe(ioFailure));
         } else {
             reported = new CliException(ExitCode.FAILED, "internal error: " + failure + " (please report this)");
         }
@@ -276,7 +276,7 @@ public final class Cli {
             footer =
                     "%nRun 'quorumgate COMMAND --help' for a command's flags, or 'quorumgate serve --help' for the node flags.",
             usageHelpWidth = 120)
-    private static final class Root implements Runnable {
+    private static final class RootCommand implements Runnable {
         @CommandLine.Spec
         private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 

@@ -24,7 +24,7 @@ final class CommandGroups {
     }
 
     /** Renders the top-level commands under their headings, each with the first line of its description. */
-    static String render(Help root) {
+    static String renderCommandList(Help root) {
         Map<String, Help> subcommands = root.subcommands();
         StringBuilder text = new StringBuilder();
         for (Group group : GROUPS) {

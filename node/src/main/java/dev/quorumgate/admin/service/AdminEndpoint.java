@@ -88,21 +88,21 @@ import java.util.function.Supplier;
 
 /** Implements the gRPC admin service by delegating each RPC to a handler class, such as {@link GroupCalls}. */
 public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase implements Closeable {
-    private static final Duration LONG = Duration.ofHours(1);
+    private static final Duration LONG_RPC_TIMEOUT = Duration.ofHours(1);
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final ScheduledExecutorService deadlineTimer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "admin-deadlines");
         thread.setDaemon(true);
         return thread;
     });
     private final ClusterAdmin admin;
-    private final BoundedRpcExecutor budget;
-    private final CallForwarder forwarding;
+    private final BoundedRpcExecutor executor;
+    private final CallForwarder forwarder;
     private final StatusCalls status;
     private final LeadershipCalls leadership;
     private final DrainCalls drains;
-    private final SnapshotCalls state;
-    private final ReplicaVerifier verification;
+    private final SnapshotCalls snapshots;
+    private final ReplicaVerifier verifier;
     private final AlarmCalls alarms;
     private final GroupCalls groups;
     private final SeriesCalls series;
@@ -112,14 +112,14 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     private final PushCalls pushes;
     private final TopCalls top;
     private final BackupCalls backups;
-    private final DiagnoseCalls diagnosis;
+    private final DiagnoseCalls diagnostics;
     private final MembershipCalls members;
 
     /**
      * Creates the admin service, without binding a port.
      *
      * @param refusals this node's counts of refused pushes
-     * @param flagsOfNewNodes this node's flags that a joining node must also use
+     * @param joinFlags this node's flags that a joining node must also use
      */
     public AdminEndpoint(
             ClusterAdmin admin,
@@ -131,160 +131,160 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
             DeletionService deletions,
             RefusalCounts refusals,
             BackupSource backupSource,
-            Supplier<HostDiagnostics> surroundings,
-            List<String> flagsOfNewNodes) {
+            Supplier<HostDiagnostics> hostDiagnostics,
+            List<String> joinFlags) {
         this.admin = admin;
-        budget = new BoundedRpcExecutor(new GrpcErrors(admin::clusterId));
-        forwarding = new CallForwarder(admin, channels);
+        executor = new BoundedRpcExecutor(new GrpcErrors(admin::clusterId));
+        forwarder = new CallForwarder(admin, channels);
         status = new StatusCalls(admin);
-        leadership = new LeadershipCalls(admin, forwarding);
+        leadership = new LeadershipCalls(admin, forwarder);
         drains = new DrainCalls(admin);
-        state = new SnapshotCalls(admin, forwarding);
-        verification = new ReplicaVerifier(admin);
-        alarms = new AlarmCalls(admin, forwarding, verification);
-        NameRules names = pushService.settings().names();
+        snapshots = new SnapshotCalls(admin, forwarder);
+        verifier = new ReplicaVerifier(admin);
+        alarms = new AlarmCalls(admin, forwarder, verifier);
+        NameRules names = pushService.settings().nameRules();
         groups = new GroupCalls(admin, reader, deletions, names);
         series = new SeriesCalls(reader, deletions, names);
         trash = new TrashCalls(reader, deletions);
         jobs = new JobCalls(admin, reader, deletions);
-        diagnosis = new DiagnoseCalls(admin, forwarding, reader, surroundings);
-        rules = new RulesCalls(reader, appender, diagnosis);
+        diagnostics = new DiagnoseCalls(admin, forwarder, reader, hostDiagnostics);
+        rules = new RulesCalls(reader, appender, diagnostics);
         pushes = new PushCalls(pushService);
-        top = new TopCalls(admin, reader, new RefusedJobs(admin, forwarding, refusals));
+        top = new TopCalls(admin, reader, new RefusedPushRanking(admin, forwarder, refusals));
         backups = new BackupCalls(backupSource);
-        members = new MembershipCalls(admin, membership, flagsOfNewNodes, deletions::trashBytesMax);
+        members = new MembershipCalls(admin, membership, joinFlags, deletions::trashBytesMax);
     }
 
     /**
      * Returns the gRPC service definition, with interceptors that apply deadlines, identify the operator and detect
      * forwarded calls.
      */
-    public ServerServiceDefinition definition() {
-        Map<String, Duration> longer = Map.of(
-                AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), LONG,
-                AdminServiceGrpc.getAddMemberMethod().getFullMethodName(), LONG,
-                AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName(), LONG);
+    public ServerServiceDefinition buildServiceDefinition() {
+        Map<String, Duration> timeoutOverrides = Map.of(
+                AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), LONG_RPC_TIMEOUT,
+                AdminServiceGrpc.getAddMemberMethod().getFullMethodName(), LONG_RPC_TIMEOUT,
+                AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName(), LONG_RPC_TIMEOUT);
         return ServerInterceptors.intercept(
                 this,
-                new DefaultDeadlineInterceptor(longer, clock),
+                new DefaultDeadlineInterceptor(timeoutOverrides, deadlineTimer),
                 new OperatorIdentity(),
                 new ForwardingHeader(() -> admin.self().id().toString()));
     }
 
     @Override
     public void close() {
-        budget.close();
-        clock.shutdownNow();
+        executor.close();
+        deadlineTimer.shutdownNow();
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusReply> observer) {
-        budget.answer(observer, status::status);
+        executor.runUnary(observer, status::collectStatus);
     }
 
     @Override
     public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-        budget.answer(observer, status::health);
+        executor.runUnary(observer, status::checkHealth);
     }
 
     @Override
     public void listAlarms(ListAlarmsRequest request, StreamObserver<ListAlarmsReply> observer) {
-        budget.answer(observer, status::alarms);
+        executor.runUnary(observer, status::listAlarms);
     }
 
     @Override
     public void addMember(AddMemberRequest request, StreamObserver<MemberProgress> observer) {
-        budget.streamLong(
+        executor.runLongStreaming(
                 observer,
-                (deadline, out) -> forwarding.streamedByLeader(
+                (deadline, out) -> forwarder.streamFromLeader(
                         AdminServiceGrpc.getAddMemberMethod(),
                         request,
                         deadline,
                         out,
-                        (left, here) -> members.add(request, left, here)));
+                        (remaining, stream) -> members.add(request, remaining, stream)));
     }
 
     @Override
     public void promoteMember(PromoteMemberRequest request, StreamObserver<MembershipReply> observer) {
-        budget.answer(
+        executor.runUnary(
                 observer,
-                deadline -> forwarding.byLeader(
+                deadline -> forwarder.callLeader(
                         AdminServiceGrpc.getPromoteMemberMethod(),
                         request,
                         deadline,
-                        left -> members.promote(request, left)));
+                        remaining -> members.promote(request, remaining)));
     }
 
     @Override
     public void removeMember(RemoveMemberRequest request, StreamObserver<MembershipReply> observer) {
-        budget.answer(
+        executor.runUnary(
                 observer,
-                deadline -> forwarding.byLeader(
+                deadline -> forwarder.callLeader(
                         AdminServiceGrpc.getRemoveMemberMethod(),
                         request,
                         deadline,
-                        left -> members.remove(request, left)));
+                        remaining -> members.remove(request, remaining)));
     }
 
     @Override
     public void replaceMember(ReplaceMemberRequest request, StreamObserver<MemberProgress> observer) {
-        budget.streamLong(
+        executor.runLongStreaming(
                 observer,
-                (deadline, out) -> forwarding.streamedByLeader(
+                (deadline, out) -> forwarder.streamFromLeader(
                         AdminServiceGrpc.getReplaceMemberMethod(),
                         request,
                         deadline,
                         out,
-                        (left, here) -> members.replace(request, left, here)));
+                        (remaining, stream) -> members.replace(request, remaining, stream)));
     }
 
     @Override
     public void clearAlarms(ClearAlarmsRequest request, StreamObserver<ClearAlarmsReply> observer) {
-        budget.answer(observer, deadline -> alarms.clear(request, deadline));
+        executor.runUnary(observer, deadline -> alarms.clear(request, deadline));
     }
 
     @Override
     public void transferLeadership(
             TransferLeadershipRequest request, StreamObserver<TransferLeadershipReply> observer) {
-        budget.answer(
+        executor.runUnary(
                 observer,
-                deadline -> forwarding.byLeader(
+                deadline -> forwarder.callLeader(
                         AdminServiceGrpc.getTransferLeadershipMethod(),
                         request,
                         deadline,
-                        left -> leadership.transfer(request, left)));
+                        remaining -> leadership.transfer(request, remaining)));
     }
 
     @Override
     public void setDrained(SetDrainedRequest request, StreamObserver<SetDrainedReply> observer) {
-        budget.answer(
+        executor.runUnary(
                 observer,
-                deadline -> forwarding.by(
+                deadline -> forwarder.callMember(
                         request.getName(),
                         AdminServiceGrpc.getSetDrainedMethod(),
                         request,
                         deadline,
-                        left -> drains.set(request, left)));
+                        remaining -> drains.setDrained(request, remaining)));
     }
 
     @Override
     public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotReply> observer) {
-        budget.answer(observer, deadline -> state.createSnapshot(request, deadline));
+        executor.runUnary(observer, deadline -> snapshots.createSnapshot(request, deadline));
     }
 
     @Override
     public void verify(VerifyRequest request, StreamObserver<VerifyReply> observer) {
-        budget.answer(observer, deadline -> verification.run(request.getDifferencesMax(), deadline));
+        executor.runUnary(observer, deadline -> verifier.run(request.getDifferencesMax(), deadline));
     }
 
     @Override
     public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-        budget.streamLong(observer, (deadline, out) -> {
-            if (request.getName().isEmpty() || forwarding.isSelf(request.getName())) {
-                backups.save(request.getAllowStale(), out);
+        executor.runLongStreaming(observer, (deadline, out) -> {
+            if (request.getName().isEmpty() || forwarder.isSelf(request.getName())) {
+                backups.streamBackup(request.getAllowStale(), out);
             } else {
-                forwarding.pipe(
-                        forwarding.member(request.getName()),
+                forwarder.forwardStreaming(
+                        forwarder.requireMember(request.getName()),
                         AdminServiceGrpc.getSaveBackupMethod(),
                         request,
                         deadline,
@@ -295,88 +295,88 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
 
     @Override
     public void getRules(GetRulesRequest request, StreamObserver<GetRulesReply> observer) {
-        budget.answer(observer, rules::get);
+        executor.runUnary(observer, rules::get);
     }
 
     @Override
     public void applyRules(ApplyRulesRequest request, StreamObserver<ApplyRulesReply> observer) {
-        budget.answer(observer, deadline -> rules.apply(request, OptionalLong.empty(), deadline));
+        executor.runUnary(observer, deadline -> rules.apply(request, OptionalLong.empty(), deadline));
     }
 
     @Override
     public void applyRulesIf(ApplyRulesIfRequest request, StreamObserver<ApplyRulesReply> observer) {
-        budget.answer(
+        executor.runUnary(
                 observer,
                 deadline -> rules.apply(request.getChange(), OptionalLong.of(request.getVersion()), deadline));
     }
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<GroupSummary> observer) {
-        budget.stream(observer, (deadline, out) -> groups.list(request, deadline, out));
+        executor.runStreaming(observer, (deadline, out) -> groups.list(request, deadline, out));
     }
 
     @Override
     public void getGroup(GetGroupRequest request, StreamObserver<GetGroupReply> observer) {
-        budget.answer(observer, deadline -> groups.get(request, deadline));
+        executor.runUnary(observer, deadline -> groups.get(request, deadline));
     }
 
     @Override
     public void streamGroup(GetGroupRequest request, StreamObserver<GroupPart> observer) {
-        budget.stream(observer, (deadline, out) -> groups.stream(request, deadline, out));
+        executor.runStreaming(observer, (deadline, out) -> groups.streamGroup(request, deadline, out));
     }
 
     @Override
     public void deleteGroups(DeleteGroupsRequest request, StreamObserver<DeleteGroupsReply> observer) {
-        budget.answer(observer, deadline -> groups.delete(request, deadline));
+        executor.runUnary(observer, deadline -> groups.delete(request, deadline));
     }
 
     @Override
     public void deleteSeries(DeleteSeriesRequest request, StreamObserver<DeleteSeriesReply> observer) {
-        budget.answer(observer, deadline -> series.delete(request, deadline));
+        executor.runUnary(observer, deadline -> series.delete(request, deadline));
     }
 
     @Override
     public void listDeletions(TrashFilter request, StreamObserver<ListDeletionsReply> observer) {
-        budget.answer(observer, deadline -> trash.list(request, deadline));
+        executor.runUnary(observer, deadline -> trash.list(request, deadline));
     }
 
     @Override
     public void restoreGroups(RestoreGroupsRequest request, StreamObserver<RestoreGroupsReply> observer) {
-        budget.answer(observer, deadline -> trash.restore(request, deadline));
+        executor.runUnary(observer, deadline -> trash.restore(request, deadline));
     }
 
     @Override
     public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
-        budget.answer(observer, deadline -> jobs.list(request, deadline));
+        executor.runUnary(observer, deadline -> jobs.list(request, deadline));
     }
 
     @Override
     public void retireJob(RetireJobRequest request, StreamObserver<RetireJobReply> observer) {
-        budget.answer(observer, deadline -> jobs.retire(request, deadline));
+        executor.runUnary(observer, deadline -> jobs.retire(request, deadline));
     }
 
     @Override
     public void listRefusedPushes(ListRefusedPushesRequest request, StreamObserver<ListRefusedPushesReply> observer) {
-        budget.answer(observer, deadline -> jobs.refusedPushes(request, deadline));
+        executor.runUnary(observer, deadline -> jobs.listRefusedPushes(request, deadline));
     }
 
     @Override
     public void push(PushRequest request, StreamObserver<PushReply> observer) {
-        budget.answer(observer, deadline -> pushes.push(request, deadline));
+        executor.runUnary(observer, deadline -> pushes.push(request, deadline));
     }
 
     @Override
     public void wipe(WipeRequest request, StreamObserver<WipeReply> observer) {
-        budget.answer(observer, deadline -> groups.wipe(request, deadline));
+        executor.runUnary(observer, deadline -> groups.wipe(request, deadline));
     }
 
     @Override
     public void top(TopRequest request, StreamObserver<TopReply> observer) {
-        budget.answer(observer, deadline -> top.top(request, deadline));
+        executor.runUnary(observer, deadline -> top.rankGroupsAndJobs(request, deadline));
     }
 
     @Override
     public void diagnose(DiagnoseRequest request, StreamObserver<DiagnoseReply> observer) {
-        budget.answer(observer, deadline -> diagnosis.diagnose(request, deadline));
+        executor.runUnary(observer, deadline -> diagnostics.diagnose(request, deadline));
     }
 }

@@ -18,38 +18,38 @@ import dev.quorumgate.proto.admin.ClearAlarmsRequest;
 /** Handles the RPC that clears alarms whose cause is resolved. Each member rechecks the alarms that it raised. */
 final class AlarmCalls {
     private final ClusterAdmin admin;
-    private final CallForwarder forwarding;
-    private final ReplicaVerifier verification;
+    private final CallForwarder forwarder;
+    private final ReplicaVerifier verifier;
 
-    AlarmCalls(ClusterAdmin admin, CallForwarder forwarding, ReplicaVerifier verification) {
+    AlarmCalls(ClusterAdmin admin, CallForwarder forwarder, ReplicaVerifier verifier) {
         this.admin = admin;
-        this.forwarding = forwarding;
-        this.verification = verification;
+        this.forwarder = forwarder;
+        this.verifier = verifier;
     }
 
     ClearAlarmsReply clear(ClearAlarmsRequest request, CallDeadline deadline) throws Exception {
         if (ForwardingHeader.isForwarded()) {
-            return here(request);
+            return clearLocalAlarms(request);
         }
-        ClusterView view = MemberPoll.ask(admin, deadline);
+        ClusterView view = MemberPoll.collectReports(admin, deadline);
         boolean needsComparison = view.reports().values().stream()
                 .flatMap(report -> report.alarms().stream())
-                .anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED && isRequested(alarm, request));
+                .anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED && matchesRequest(alarm, request));
         if (needsComparison && !request.getDryRun()) {
-            verification.run(1, deadline); // a member that matches the majority clears the alarm
+            verifier.run(1, deadline); // a member that matches the majority clears the alarm
         }
         ClearAlarmsReply.Builder reply = ClearAlarmsReply.newBuilder();
-        for (Member member : view.configuration().all()) {
+        for (Member member : view.configuration().allMembers()) {
             if (member.id().equals(admin.self().id())) {
-                reply.mergeFrom(here(request));
-            } else if (view.of(member.id()).isPresent()) {
-                reply.mergeFrom(forwarding.call(member, AdminServiceGrpc.getClearAlarmsMethod(), request, deadline));
+                reply.mergeFrom(clearLocalAlarms(request));
+            } else if (view.reportOf(member.id()).isPresent()) {
+                reply.mergeFrom(forwarder.forwardUnary(member, AdminServiceGrpc.getClearAlarmsMethod(), request, deadline));
             } else if (member.name().equals(request.getMember())) {
                 throw new MemberUnreachableException(
                         member.name(),
                         member.adminAddress(),
                         member.name() + " cannot be queried: "
-                                + view.silent().getOrDefault(member.id(), "it does not respond"));
+                                + view.unreachable().getOrDefault(member.id(), "it does not respond"));
             }
         }
         boolean isFiltered = !request.getMember().isEmpty() || request.getKind() != AlarmKind.ALARM_KIND_UNSPECIFIED;
@@ -59,22 +59,22 @@ final class AlarmCalls {
         return reply.build();
     }
 
-    private ClearAlarmsReply here(ClearAlarmsRequest request) {
+    private ClearAlarmsReply clearLocalAlarms(ClearAlarmsRequest request) {
         ClearAlarmsReply.Builder reply = ClearAlarmsReply.newBuilder();
-        for (Alarm alarm : admin.report().alarms()) {
-            if (!isRequested(alarm, request)) {
+        for (Alarm alarm : admin.localReport().alarms()) {
+            if (!matchesRequest(alarm, request)) {
                 continue;
             }
-            if (admin.recheck(alarm, request.getDryRun())) {
-                reply.addCleared(alarm.toMessage());
+            if (admin.recheckAlarm(alarm, request.getDryRun())) {
+                reply.addCleared(alarm.toProto());
             } else {
-                reply.addRemaining(alarm.toMessage());
+                reply.addRemaining(alarm.toProto());
             }
         }
         return reply.build();
     }
 
-    private static boolean isRequested(Alarm alarm, ClearAlarmsRequest request) {
+    private static boolean matchesRequest(Alarm alarm, ClearAlarmsRequest request) {
         return (request.getMember().isEmpty() || request.getMember().equals(alarm.member()))
                 && (request.getKind() == AlarmKind.ALARM_KIND_UNSPECIFIED
                         || request.getKind().name().equals(alarm.kind().name()));

@@ -23,26 +23,26 @@ final class BackupCalls {
     private static final AuditLog.Action BACKUP = new AuditLog.Action("backup", "all groups");
 
     private final BackupSource source;
-    private final Semaphore turn = new Semaphore(1);
+    private final Semaphore permit = new Semaphore(1);
 
     BackupCalls(BackupSource source) {
         this.source = source;
     }
 
-    void save(boolean allowStale, FlowControlledStream<BackupPart> out) throws NodeException, InterruptedException {
-        if (!turn.tryAcquire()) {
+    void streamBackup(boolean allowStale, FlowControlledStream<BackupPart> out) throws NodeException, InterruptedException {
+        if (!permit.tryAcquire()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
                             "this node is already streaming a backup; retry when it has finished, or use another node")
                     .asRuntimeException();
         }
         try {
-            ChunkedOutputStream<BackupPart> parts = new ChunkedOutputStream<>(
+            ChunkedOutputStream<BackupPart> chunks = new ChunkedOutputStream<>(
                     out, bytes -> BackupPart.newBuilder().setBytes(bytes).build());
-            long groups = source.writeTo(parts, allowStale);
-            parts.flush();
+            long groups = source.writeTo(chunks, allowStale);
+            chunks.flush();
             AuditLog.write(OperatorIdentity.current(), BACKUP, AuditLog.DONE, groups);
-        } catch (FlowControlledStream.NobodyListensException e) {
+        } catch (FlowControlledStream.CallAbandonedException e) {
             AuditLog.write(OperatorIdentity.current(), BACKUP, AuditLog.UNKNOWN, 0);
             throw e;
         } catch (IOException e) {
@@ -53,7 +53,7 @@ final class BackupCalls {
                     .withCause(e)
                     .asRuntimeException();
         } finally {
-            turn.release();
+            permit.release();
         }
     }
 }

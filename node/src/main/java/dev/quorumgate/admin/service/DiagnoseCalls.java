@@ -31,131 +31,131 @@ import java.util.function.Supplier;
 /** Handles the RPC that reports a node's host environment, its configured users, and which members it can reach. */
 final class DiagnoseCalls {
     /** The timeout for probing one port or fetching one status report. */
-    private static final Duration REACH = Duration.ofMillis(1500);
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(1500);
 
     private final ClusterAdmin admin;
-    private final CallForwarder forwarding;
+    private final CallForwarder forwarder;
     private final StateReader reader;
-    private final Supplier<HostDiagnostics> surroundings;
+    private final Supplier<HostDiagnostics> hostDiagnostics;
 
     /**
      * The authentication settings of the cluster's members, by member name.
      *
-     * @param unknown the members that do not respond, or whose version does not report these settings
+     * @param unknownMembers the members that do not respond, or whose version does not report these settings
      */
-    record MemberLogins(Map<String, AuthenticationConfig> known, List<String> unknown) {
-        static final MemberLogins NOT_ASKED = new MemberLogins(Map.of(), List.of());
+    record MemberAuthConfigs(Map<String, AuthenticationConfig> byMember, List<String> unknownMembers) {
+        static final MemberAuthConfigs EMPTY = new MemberAuthConfigs(Map.of(), List.of());
     }
 
     DiagnoseCalls(
-            ClusterAdmin admin, CallForwarder forwarding, StateReader reader, Supplier<HostDiagnostics> surroundings) {
+            ClusterAdmin admin, CallForwarder forwarder, StateReader reader, Supplier<HostDiagnostics> hostDiagnostics) {
         this.admin = admin;
-        this.forwarding = forwarding;
+        this.forwarder = forwarder;
         this.reader = reader;
-        this.surroundings = surroundings;
+        this.hostDiagnostics = hostDiagnostics;
     }
 
     /** Collects diagnostics from the member named in the request, or from this node if the name is empty. */
     DiagnoseReply diagnose(DiagnoseRequest request, CallDeadline deadline) throws Exception {
         return request.getName().isEmpty()
-                ? here(request, deadline)
-                : forwarding.by(
+                ? diagnoseLocalNode(request, deadline)
+                : forwarder.callMember(
                         request.getName(),
                         AdminServiceGrpc.getDiagnoseMethod(),
                         request,
                         deadline,
-                        left -> here(request, left));
+                        remaining -> diagnoseLocalNode(request, remaining));
     }
 
     /**
      * Fetches the authentication settings of all members. A short status poll comes first, so that a hung member does
      * not use up the RPC's deadline.
      */
-    MemberLogins logins(CallDeadline deadline) {
-        ClusterView view = MemberPoll.ask(admin, deadline);
-        Map<String, AuthenticationConfig> known = new HashMap<>();
-        List<String> unknown = new ArrayList<>();
-        for (Member member : view.configuration().all()) {
-            Optional<AuthenticationConfig> logins = forwarding.isSelf(member.name())
-                    ? Optional.of(surroundings.get().logins())
-                    : view.of(member.id()).flatMap(report -> loginsOf(member, deadline));
-            logins.ifPresentOrElse(found -> known.put(member.name(), found), () -> unknown.add(member.name()));
+    MemberAuthConfigs fetchAuthConfigs(CallDeadline deadline) {
+        ClusterView view = MemberPoll.collectReports(admin, deadline);
+        Map<String, AuthenticationConfig> byMember = new HashMap<>();
+        List<String> unknownMembers = new ArrayList<>();
+        for (Member member : view.configuration().allMembers()) {
+            Optional<AuthenticationConfig> authConfig = forwarder.isSelf(member.name())
+                    ? Optional.of(hostDiagnostics.get().authConfig())
+                    : view.reportOf(member.id()).flatMap(report -> fetchAuthConfig(member, deadline));
+            authConfig.ifPresentOrElse(config -> byMember.put(member.name(), config), () -> unknownMembers.add(member.name()));
         }
-        return new MemberLogins(known, unknown);
+        return new MemberAuthConfigs(byMember, unknownMembers);
     }
 
-    private Optional<AuthenticationConfig> loginsOf(Member member, CallDeadline deadline) {
+    private Optional<AuthenticationConfig> fetchAuthConfig(Member member, CallDeadline deadline) {
         DiagnoseRequest request =
                 DiagnoseRequest.newBuilder().setSkipReach(true).build();
         try {
-            DiagnoseReply reply = forwarding.call(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
-            return reply.hasLogins() ? Optional.of(AuthenticationConfig.of(reply.getLogins())) : Optional.empty();
+            DiagnoseReply reply = forwarder.forwardUnary(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
+            return reply.hasLogins() ? Optional.of(AuthenticationConfig.fromProto(reply.getLogins())) : Optional.empty();
         } catch (MemberUnreachableException | StatusRuntimeException e) {
             return Optional.empty();
         }
     }
 
-    private DiagnoseReply here(DiagnoseRequest request, CallDeadline deadline) {
-        Duration time = deadline.upTo(REACH);
-        List<CompletableFuture<DiagnoseReply.Reach>> reached = new ArrayList<>();
-        for (Member member : admin.configuration().all()) {
+    private DiagnoseReply diagnoseLocalNode(DiagnoseRequest request, CallDeadline deadline) {
+        Duration timeout = deadline.remainingAtMost(PROBE_TIMEOUT);
+        List<CompletableFuture<DiagnoseReply.Reach>> probes = new ArrayList<>();
+        for (Member member : admin.configuration().allMembers()) {
             if (!request.getSkipReach() && !member.id().equals(admin.self().id())) {
-                reached.add(PortCheck.diagnose(member.raftAddress(), time)
-                        .thenApply(problem -> reach(member, member.raftAddress())
-                                .setProblem(problem.map(PortCheck.Problem::text).orElse(""))
-                                .setUnresolved(problem.filter(PortCheck.Problem::isUnresolved)
+                probes.add(PortCheck.diagnose(member.raftAddress(), timeout)
+                        .thenApply(problem -> newProbeResult(member, member.raftAddress())
+                                .setProblem(problem.map(PortCheck.ConnectFailure::message).orElse(""))
+                                .setUnresolved(problem.filter(PortCheck.ConnectFailure::isUnresolved)
                                         .isPresent())
                                 .build()));
-                reached.add(adminPort(member, time));
+                probes.add(probeAdminPort(member, timeout));
             }
         }
-        HostDiagnostics around = surroundings.get();
+        HostDiagnostics host = hostDiagnostics.get();
         DiagnoseReply.Builder reply = DiagnoseReply.newBuilder()
-                .setReport(admin.report().message())
-                .setFileLimit(around.fileLimit())
-                .setFilesOpen(around.filesOpen())
-                .setJavaVersion(around.java().version())
-                .setJavaProfile(around.java().profile())
-                .setJavaCacheFile(around.java().cacheFile())
-                .setUsesJavaCache(around.java().usesCache())
+                .setReport(admin.localReport().message())
+                .setFileLimit(host.fileLimit())
+                .setFilesOpen(host.filesOpen())
+                .setJavaVersion(host.java().version())
+                .setJavaProfile(host.java().profile())
+                .setJavaCacheFile(host.java().cacheFile())
+                .setUsesJavaCache(host.java().usesCache())
                 .setJavaTzdataVersion(TzdataVersions.javaVersion())
                 .setSystemTzdataVersion(TzdataVersions.systemVersion())
-                .addAllScheduleZones(TzdataVersions.scheduleZones(reader.latest()))
-                .setStoragePath(around.storage().toString())
-                .setStorageKind(around.storageKind())
-                .setLogins(around.logins().message())
-                .setHeapHolders(around.heapHolders())
-                .addAllFlagWarnings(around.flagWarnings())
+                .addAllScheduleZones(TzdataVersions.collectScheduleZones(reader.latestView()))
+                .setStoragePath(host.storagePath().toString())
+                .setStorageKind(host.fileSystemType())
+                .setLogins(host.authConfig().toProto())
+                .setHeapHolders(host.heapConsumers())
+                .addAllFlagWarnings(host.flagWarnings())
                 .addAllAccessUsers(
-                        AccessUserCheck.of(reader.latest().rules().document()).users());
-        for (HostDiagnostics.Certificate each : around.certificates()) {
+                        AccessUserCheck.of(reader.latestView().rules().document()).users());
+        for (HostDiagnostics.Certificate certificate : host.certificates()) {
             reply.addCertificatesBuilder()
-                    .setUse(each.use())
-                    .setFile(each.file())
-                    .setSubject(each.subject())
-                    .setMissingHost(each.missingHost())
-                    .setNotAfterSeconds(each.end().getEpochSecond());
+                    .setUse(certificate.audience())
+                    .setFile(certificate.file())
+                    .setSubject(certificate.subject())
+                    .setMissingHost(certificate.missingHost())
+                    .setNotAfterSeconds(certificate.notAfter().getEpochSecond());
         }
-        around.backups()
+        host.backups()
                 .ifPresent(status -> reply.getBackupsBuilder()
                         .setPath(status.directory().toString())
                         .setIntervalSeconds(status.interval().toSeconds())
-                        .setNewestFile(status.newest().map(Path::toString).orElse(""))
+                        .setNewestFile(status.newestFile().map(Path::toString).orElse(""))
                         .setProblem(status.problem().orElse("")));
-        reached.forEach(probe -> reply.addReach(probe.join()));
+        probes.forEach(probe -> reply.addReach(probe.join()));
         return reply.build();
     }
 
-    private CompletableFuture<DiagnoseReply.Reach> adminPort(Member member, Duration time) {
-        long begun = System.nanoTime();
-        Instant asked = Instant.now();
-        return admin.reportOf(member, 0, time).handle((report, failure) -> {
-            DiagnoseReply.Reach.Builder reach = reach(member, member.adminAddress());
+    private CompletableFuture<DiagnoseReply.Reach> probeAdminPort(Member member, Duration timeout) {
+        long startNanos = System.nanoTime();
+        Instant requestTime = Instant.now();
+        return admin.fetchReport(member, 0, timeout).handle((report, failure) -> {
+            DiagnoseReply.Reach.Builder result = newProbeResult(member, member.adminAddress());
             return report == null
-                    ? reach.setProblem(String.valueOf(Futures.cause(failure).getMessage()))
+                    ? result.setProblem(String.valueOf(Futures.unwrap(failure).getMessage()))
                             .build()
-                    : reach.setClockOffsetMillis(
-                                    offsetMillis(report, asked, Duration.ofNanos(System.nanoTime() - begun)))
+                    : result.setClockOffsetMillis(
+                                    minClockOffsetMillis(report, requestTime, Duration.ofNanos(System.nanoTime() - startNanos)))
                             .build();
         });
     }
@@ -164,16 +164,16 @@ final class DiagnoseCalls {
      * Returns the smallest possible offset of another node's clock from the local clock, given that the node may have
      * read its clock at any time during the round trip.
      */
-    static long offsetMillis(NodeReport report, Instant asked, Duration answeredAfter) {
-        Instant clock = report.clock();
-        if (clock.isBefore(asked)) {
-            return Duration.between(asked, clock).toMillis();
+    static long minClockOffsetMillis(NodeReport report, Instant requestTime, Duration roundTrip) {
+        Instant remoteTime = report.wallClockTime();
+        if (remoteTime.isBefore(requestTime)) {
+            return Duration.between(requestTime, remoteTime).toMillis();
         }
-        Instant answered = asked.plus(answeredAfter);
-        return clock.isAfter(answered) ? Duration.between(answered, clock).toMillis() : 0;
+        Instant responseTime = requestTime.plus(roundTrip);
+        return remoteTime.isAfter(responseTime) ? Duration.between(responseTime, remoteTime).toMillis() : 0;
     }
 
-    private static DiagnoseReply.Reach.Builder reach(Member member, String address) {
+    private static DiagnoseReply.Reach.Builder newProbeResult(Member member, String address) {
         return DiagnoseReply.Reach.newBuilder().setMember(member.name()).setAddress(address);
     }
 }

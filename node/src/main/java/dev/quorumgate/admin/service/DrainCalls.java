@@ -4,7 +4,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.SetDrainedReply;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Handles the RPC that drains or undrains this node, and that requests permission to stop the node. */
 final class DrainCalls {
     private static final Logger logger = LoggerFactory.getLogger(DrainCalls.class);
-    private static final long PAUSE_MILLIS = 50;
+    private static final long POLL_INTERVAL_MILLIS = 50;
 
     /**
      * How long a stop request stays queued. A client that has not polled within this time is assumed to have stopped
@@ -30,7 +30,7 @@ final class DrainCalls {
 
     private final ClusterAdmin admin;
     private final SafeStopCheck stopCheck;
-    private volatile List<String> loggedAway = List.of();
+    private volatile List<String> lastLoggedUnready = List.of();
 
     DrainCalls(ClusterAdmin admin) {
         this.admin = admin;
@@ -41,19 +41,19 @@ final class DrainCalls {
      * Drains or undrains this node. A draining leader waits for another node to take over, unless no other voter is
      * ready or the deadline passes.
      */
-    SetDrainedReply set(SetDrainedRequest request, CallDeadline deadline) throws Exception {
+    SetDrainedReply setDrained(SetDrainedRequest request, CallDeadline deadline) throws Exception {
         if (!request.getDrained()) {
             admin.stopPermission().revoke();
-            return reply(admin.setDrained(false)).build();
+            return newReply(admin.setDrained(false)).build();
         }
-        PeerVoterStatus others = new PeerVoterStatus(
-                MemberPoll.ask(admin, deadline),
+        PeerVoterStatus peers = new PeerVoterStatus(
+                MemberPoll.collectReports(admin, deadline),
                 admin.self(),
                 request.getForceClusterId().equals(admin.clusterId()));
-        boolean isLeaving = request.getBeforeStop()
-                && others.view().configuration().voters().size() > 1;
-        if (!others.hasReady() && !others.isForced() && !isLeaving) {
-            throw new RefusedException(
+        boolean isStopping = request.getBeforeStop()
+                && peers.view().configuration().voters().size() > 1;
+        if (!peers.hasReadyPeer() && !peers.isForced() && !isStopping) {
+            throw new UnsafeOperationException(
                     admin.self().name()
                             + " is the last ready member that is not drained: clients could not use any node",
                     Optional.empty(),
@@ -61,58 +61,58 @@ final class DrainCalls {
                     true);
         }
         return request.getBeforeStop()
-                ? beforeStop(request, others, deadline)
-                : reply(drain(others, deadline.left())).build();
+                ? requestStopPermission(request, peers, deadline)
+                : newReply(drain(peers, deadline.remaining())).build();
     }
 
-    private SetDrainedReply beforeStop(SetDrainedRequest request, PeerVoterStatus others, CallDeadline deadline)
+    private SetDrainedReply requestStopPermission(SetDrainedRequest request, PeerVoterStatus peers, CallDeadline deadline)
             throws InterruptedException {
         StopPermission permission = admin.stopPermission();
         long waitMillis = request.hasWaitMillis() ? Math.max(0, request.getWaitMillis()) : QUEUED_MILLIS_MAX;
-        permission.queueFor(Duration.ofMillis(Math.min(waitMillis, QUEUED_MILLIS_MAX)));
-        if (others.olderVersionGoesFirst() && permission.state() != StopState.PERMITTED) {
-            return answer(admin.setDrained(false), new SafeStopCheck.Result(Stop.COSTS_MAJORITY, others));
+        permission.recordWaitingClient(Duration.ofMillis(Math.min(waitMillis, QUEUED_MILLIS_MAX)));
+        if (peers.shouldYieldToLegacyPeer() && permission.state() != StopState.PERMITTED) {
+            return logAndBuildReply(admin.setDrained(false), new SafeStopCheck.Result(Stop.COSTS_MAJORITY, peers));
         }
         // Reserve half of the time for the stop check, which would find no quorum if no time were left.
-        boolean before = drain(others, deadline.left().dividedBy(2));
-        return answer(before, stopCheck.run(others, request, deadline));
+        boolean wasDrained = drain(peers, deadline.remaining().dividedBy(2));
+        return logAndBuildReply(wasDrained, stopCheck.run(peers, request, deadline));
     }
 
     /** Drains this node, and waits for leadership to move away. Returns whether the node was already drained. */
-    private boolean drain(PeerVoterStatus others, Duration time) throws InterruptedException {
-        long end = System.nanoTime() + time.toNanos();
-        boolean before = admin.setDrained(true);
-        while (others.hasReady() && leads() && end - System.nanoTime() > 0) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    private boolean drain(PeerVoterStatus peers, Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        boolean wasDrained = admin.setDrained(true);
+        while (peers.hasReadyPeer() && isLeader() && deadlineNanos - System.nanoTime() > 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
         }
-        return before;
+        return wasDrained;
     }
 
-    private SetDrainedReply answer(boolean before, SafeStopCheck.Result result) {
-        List<String> away = result.others().unreadyNames();
-        List<String> stopping = result.others().stoppingNames();
-        boolean waits = result.stop() == Stop.COSTS_MAJORITY;
-        if (waits && !away.equals(loggedAway)) {
+    private SetDrainedReply logAndBuildReply(boolean wasDrained, SafeStopCheck.Result result) {
+        List<String> unready = result.peers().unreadyPeerNames();
+        List<String> stopping = result.peers().stoppingPeerNames();
+        boolean mustWait = result.stop() == Stop.COSTS_MAJORITY;
+        if (mustWait && !unready.equals(lastLoggedUnready)) {
             logger.atInfo()
-                    .addKeyValue("away", String.join(",", away))
+                    .addKeyValue("away", String.join(",", unready))
                     .addKeyValue("may_stop", String.join(",", stopping))
                     .log("this node is delaying its shutdown: the other nodes have no quorum without it");
         }
-        loggedAway = waits ? away : List.of();
-        return reply(before)
+        lastLoggedUnready = mustWait ? unready : List.of();
+        return newReply(wasDrained)
                 .setStop(result.stop())
-                .addAllAway(away)
+                .addAllAway(unready)
                 .addAllStopping(stopping)
                 .build();
     }
 
-    private SetDrainedReply.Builder reply(boolean before) {
+    private SetDrainedReply.Builder newReply(boolean wasDrained) {
         return SetDrainedReply.newBuilder()
-                .setWasDrained(before)
+                .setWasDrained(wasDrained)
                 .setLeader(admin.leader().map(Member::name).orElse(""));
     }
 
-    private boolean leads() {
+    private boolean isLeader() {
         return admin.leader()
                 .filter(leader -> leader.id().equals(admin.self().id()))
                 .isPresent();

@@ -7,7 +7,7 @@ import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
@@ -51,11 +51,11 @@ import java.util.concurrent.TimeUnit;
 /** Handles the RPCs that read and delete groups. As with the HTTP API, any node can serve them. */
 final class GroupCalls {
 
-    private static final int LIMIT = 100;
-    private static final int NAMED_MAX = 20;
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int PREVIEW_GROUPS_MAX = 20;
 
     /** The maximum number of groups sorted at a time while streaming a group list. */
-    private static final int SORTED_MAX = 5000;
+    private static final int PAGE_SIZE_MAX = 5000;
 
     /**
      * The maximum size of a group's exposition text in one gRPC message, which is copied several times before it is
@@ -66,60 +66,60 @@ final class GroupCalls {
     private final ClusterAdmin admin;
     private final StateReader reader;
     private final DeletionService deletions;
-    private final NameRules names;
+    private final NameRules nameRules;
 
-    GroupCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions, NameRules names) {
+    GroupCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions, NameRules nameRules) {
         this.admin = admin;
         this.reader = reader;
         this.deletions = deletions;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
     void list(ListGroupsRequest request, CallDeadline deadline, FlowControlledStream<GroupSummary> out)
             throws Exception {
-        long limit = request.getLimit() == 0 ? LIMIT : Integer.toUnsignedLong(request.getLimit());
-        int left = (int) Math.min(limit, Integer.MAX_VALUE);
+        long limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Integer.toUnsignedLong(request.getLimit());
+        int remaining = (int) Math.min(limit, Integer.MAX_VALUE);
         GroupQuery query =
-                GroupQuery.of(selector(request.getSelector()), request.getSort(), Math.min(left, SORTED_MAX));
-        List<Group> matching = query.groups(view(deadline));
-        for (left = Math.min(left, matching.size()); left > 0; left -= query.limit()) {
+                GroupQuery.of(parseSelector(request.getSelector()), request.getSort(), Math.min(remaining, PAGE_SIZE_MAX));
+        List<Group> matching = query.findGroups(readLinearizable(deadline));
+        for (remaining = Math.min(remaining, matching.size()); remaining > 0; remaining -= query.limit()) {
             GroupPage page = GroupPage.of(matching, query);
-            for (Group group : page.groups().subList(0, Math.min(left, query.limit()))) {
-                out.send(summary(group));
+            for (Group group : page.groups().subList(0, Math.min(remaining, query.limit()))) {
+                out.send(toSummary(group));
             }
-            query = query.after(page.nextCursor());
+            query = query.withCursor(page.nextCursor());
         }
     }
 
     GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
-        StateView view = view(deadline);
-        Group group = group(request, view);
+        StateView view = readLinearizable(deadline);
+        Group group = requireGroup(request, view);
         return GetGroupReply.newBuilder()
-                .setSummary(details(view, group))
-                .setExpositionBytes(text(group))
+                .setSummary(toDetailedSummary(view, group))
+                .setExpositionBytes(renderExposition(group))
                 .build();
     }
 
-    void stream(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
-        StateView view = view(deadline);
-        Group group = group(request, view);
-        out.send(GroupPart.newBuilder().setSummary(details(view, group)).build());
-        ChunkedOutputStream<GroupPart> parts = new ChunkedOutputStream<>(
+    void streamGroup(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
+        StateView view = readLinearizable(deadline);
+        Group group = requireGroup(request, view);
+        out.send(GroupPart.newBuilder().setSummary(toDetailedSummary(view, group)).build());
+        ChunkedOutputStream<GroupPart> chunks = new ChunkedOutputStream<>(
                 out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
-        GroupTextWriter.write(group, parts);
-        parts.flush();
+        GroupTextWriter.write(group, chunks);
+        chunks.flush();
     }
 
-    private Group group(GetGroupRequest request, StateView view) {
-        GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
+    private Group requireGroup(GetGroupRequest request, StateView view) {
+        GroupingKey key = GroupKeys.fromProto(request.getLabelsList(), nameRules);
         Group group = view.byKey().get(key);
         if (group == null) {
-            throw noGroup(view, key);
+            throw groupNotFoundError(view, key);
         }
         return group;
     }
 
-    static StatusRuntimeException noGroup(StateView view, GroupingKey key) {
+    static StatusRuntimeException groupNotFoundError(StateView view, GroupingKey key) {
         return GrpcErrors.notFound("there is no group " + key
                 + (view.hasJob(key.job())
                         ? "; the job has other groups: 'group list' shows their labels, and -g NAME=VALUE selects one"
@@ -128,30 +128,30 @@ final class GroupCalls {
 
     DeleteGroupsReply delete(DeleteGroupsRequest request, CallDeadline deadline) throws Exception {
         if (request.getSelector().isEmpty()) {
-            throw GrpcErrors.invalid(
+            throw GrpcErrors.invalidArgument(
                     "a selector is needed, such as {job=\"x\"}; to delete all groups, use 'quorumgate wipe'");
         }
         GroupDeletion deletion = new GroupDeletion(
-                new SearchQuery(selector(request.getSelector()), List.of()),
+                new SearchQuery(parseSelector(request.getSelector()), List.of()),
                 request.hasExpectedCount() && !request.getDryRun()
                         ? OptionalLong.of(request.getExpectedCount())
                         : OptionalLong.empty(),
-                /* meansAnyJob= */ true);
+                /* allowsAnyJob= */ true);
         DeleteGroupsReply.Builder reply = DeleteGroupsReply.newBuilder();
-        Selected selected = select(view(deadline), deletion, request.getDryRun(), reply);
+        DeletionTargets targets = previewDeletion(readLinearizable(deadline), deletion, request.getDryRun(), reply);
         if (request.getDryRun()) {
-            return reply.setGroups(selected.keys().size()).build();
+            return reply.setGroups(targets.keys().size()).build();
         }
         Outcome.Accepted deleted =
-                deadline.await(deletions.deleteGroups(OperatorIdentity.client(), view(deadline), deletion));
+                deadline.await(deletions.deleteGroups(OperatorIdentity.currentClient(), readLinearizable(deadline), deletion));
         // The deletion has succeeded even if its ID cannot be read.
-        StateView after = reader.linearizable()
+        StateView updatedView = reader.readLinearizable()
                 .exceptionally(failure -> StateView.EMPTY)
                 .completeOnTimeout(StateView.EMPTY, 2, TimeUnit.SECONDS)
                 .join();
-        DeletionService.deletionOf(selected.keys(), after, selected.sequence()).ifPresent(reply::setDeletion);
+        DeletionService.findDeletionId(targets.keys(), updatedView, targets.sequence()).ifPresent(reply::setDeletion);
         return reply.setGroups(deleted.deletedGroups())
-                .setNotRestorable(Hint.NotRestorable.in(deleted))
+                .setNotRestorable(Hint.NotRestorable.countIn(deleted))
                 .build();
     }
 
@@ -159,27 +159,27 @@ final class GroupCalls {
      * The keys of the groups selected for deletion. Holds no state view, which would keep the deleted groups in memory
      * when the heap is full.
      */
-    private record Selected(List<GroupingKey> keys, long sequence) {}
+    private record DeletionTargets(List<GroupingKey> keys, long sequence) {}
 
-    private Selected select(StateView view, GroupDeletion deletion, boolean isListed, DeleteGroupsReply.Builder reply) {
+    private DeletionTargets previewDeletion(StateView view, GroupDeletion deletion, boolean listsMatches, DeleteGroupsReply.Builder reply) {
         List<Group> matching = deletions
-                .previewGroups(OperatorIdentity.client(), view, deletion)
+                .previewGroupDeletion(OperatorIdentity.currentClient(), view, deletion)
                 .groups();
-        matching.stream().limit(isListed ? NAMED_MAX : 0).forEach(group -> reply.addMatching(summary(group)));
-        reply.setDisplaced(DeletionService.displacedBy(matching, view));
-        return new Selected(
+        matching.stream().limit(listsMatches ? PREVIEW_GROUPS_MAX : 0).forEach(group -> reply.addMatching(toSummary(group)));
+        reply.setDisplaced(DeletionService.countTrashEvictions(matching, view));
+        return new DeletionTargets(
                 matching.stream().map(Group::key).toList(), view.position().sequence());
     }
 
     WipeReply wipe(WipeRequest request, CallDeadline deadline) throws Exception {
-        StateView view = view(deadline);
+        StateView view = readLinearizable(deadline);
         WipeReply.Builder reply =
                 WipeReply.newBuilder().setGroups(view.byKey().size()).setSeries(view.pushedSeriesCount());
         if (request.getDryRun()) {
             return reply.build();
         }
         if (!request.getClusterId().equals(admin.clusterId())) {
-            throw new RefusedException(
+            throw new UnsafeOperationException(
                     request.getClusterId().isEmpty()
                             ? "deleting all groups requires the cluster id"
                             : "'" + request.getClusterId() + "' is not the id of this cluster",
@@ -187,42 +187,42 @@ final class GroupCalls {
                     "use --cluster-id=ID; 'quorumgate status' shows the id",
                     false);
         }
-        Outcome.Accepted deleted = deadline.await(deletions.wipe(OperatorIdentity.client()));
+        Outcome.Accepted deleted = deadline.await(deletions.wipe(OperatorIdentity.currentClient()));
         return reply.setGroups(deleted.deletedGroups())
-                .setNotRestorable(Hint.NotRestorable.in(deleted))
+                .setNotRestorable(Hint.NotRestorable.countIn(deleted))
                 .build();
     }
 
-    private StateView view(CallDeadline deadline) throws Exception {
-        return deadline.await(reader.linearizable());
+    private StateView readLinearizable(CallDeadline deadline) throws Exception {
+        return deadline.await(reader.readLinearizable());
     }
 
-    private static GroupSelector selector(String text) throws InvalidParameterException {
-        return SelectorParser.selector(text.isEmpty() ? List.of() : List.of(text));
+    private static GroupSelector parseSelector(String text) throws InvalidParameterException {
+        return SelectorParser.parseGroupSelector(text.isEmpty() ? List.of() : List.of(text));
     }
 
-    private static GroupSummary details(StateView view, Group group) {
+    private static GroupSummary toDetailedSummary(StateView view, Group group) {
         GroupRules rules = GroupRules.of(view, group);
-        return summary(group).toBuilder()
-                .addAllRules(rules.applied().stream().map(Object::toString).toList())
+        return toSummary(group).toBuilder()
+                .addAllRules(rules.appliedRules().stream().map(Object::toString).toList())
                 .setExpiryNanos(rules.expiry()
                         .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
                         .orElse(0L))
                 .setAggregated(rules.isSum())
                 .setFailing(new JobEvaluator(view, Permissions.ALL, Instant.now())
-                        .faultOf(group)
+                        .findFailure(group)
                         .map(FailureCause::reason)
                         .orElse(""))
                 .build();
     }
 
-    static GroupSummary summary(Group group) {
-        return summary(group, GroupSize.of(group));
+    static GroupSummary toSummary(Group group) {
+        return toSummary(group, GroupSize.of(group));
     }
 
-    static GroupSummary summary(Group group, GroupSize size) {
+    static GroupSummary toSummary(Group group, GroupSize size) {
         return GroupSummary.newBuilder()
-                .addAllLabels(GroupKeys.messages(group.key()))
+                .addAllLabels(GroupKeys.toProto(group.key()))
                 .setPushNanos(group.pushTimeNanos())
                 .setFailureNanos(group.failure().timeNanos())
                 .setFailureReason(group.failure().reason())
@@ -234,18 +234,18 @@ final class GroupCalls {
                 .build();
     }
 
-    private static ByteString text(Group group) throws IOException {
+    private static ByteString renderExposition(Group group) throws IOException {
         ByteString.Output text = ByteString.newOutput();
         GroupTextWriter.write(group, new FilterOutputStream(text) {
             @Override
-            public void write(byte[] bytes, int from, int length) {
+            public void write(byte[] bytes, int offset, int length) {
                 if (text.size() + length > TEXT_BYTES_MAX) {
                     throw Status.RESOURCE_EXHAUSTED
                             .withDescription(
                                     "the group is too large for one message; use the StreamGroup call, or a newer CLI")
                             .asRuntimeException();
                 }
-                text.write(bytes, from, length);
+                text.write(bytes, offset, length);
             }
         });
         return text.toByteString();

@@ -18,14 +18,14 @@ final class GroupKeys {
      *
      * @throws RequestException if the labels are not a valid grouping key
      */
-    static GroupingKey of(List<dev.quorumgate.proto.admin.Label> labels, NameRules names) {
+    static GroupingKey fromProto(List<dev.quorumgate.proto.admin.Label> labels, NameRules nameRules) {
         if (labels.size() > GroupingKey.LABELS_MAX) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
                     labels.size() + " grouping labels; at most " + GroupingKey.LABELS_MAX + " are allowed");
         }
         for (dev.quorumgate.proto.admin.Label label : labels) {
-            if (!names.allowsLabel(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {
+            if (!nameRules.isValidLabelName(label.getName()) || label.getName().startsWith(RESERVED_PREFIX)) {
                 throw new RequestException(RefusalReason.MALFORMED, "improper label name \"" + label.getName() + "\"");
             }
         }
@@ -39,9 +39,9 @@ final class GroupKeys {
     }
 
     /** Converts a grouping key to protobuf labels, with {@code job} first and the other labels sorted by name. */
-    static List<dev.quorumgate.proto.admin.Label> messages(GroupingKey key) {
+    static List<dev.quorumgate.proto.admin.Label> toProto(GroupingKey key) {
         return key.labels().stream()
-                .sorted((one, other) -> Boolean.compare(isJob(other), isJob(one)))
+                .sorted((left, right) -> Boolean.compare(isJobLabel(right), isJobLabel(left)))
                 .map(label -> dev.quorumgate.proto.admin.Label.newBuilder()
                         .setName(label.name())
                         .setValue(label.value())
@@ -49,7 +49,7 @@ final class GroupKeys {
                 .toList();
     }
 
-    private static boolean isJob(Label label) {
+    private static boolean isJobLabel(Label label) {
         return label.name().equals(GroupingKey.JOB);
     }
 }

@@ -11,19 +11,19 @@ import java.util.Optional;
  * Diagnostic information about a node's host, JVM and configuration.
  *
  * @param fileLimit the maximum number of open files, or 0 if unknown
- * @param storageKind the file system type, such as ext4 or tmpfs, or empty if unknown
- * @param heapHolders a human-readable description of the largest heap consumers
+ * @param fileSystemType the file system type, such as ext4 or tmpfs, or empty if unknown
+ * @param heapConsumers a human-readable description of the largest heap consumers
  */
 public record HostDiagnostics(
         long fileLimit,
         long filesOpen,
         JavaRuntime java,
-        Path storage,
-        String storageKind,
+        Path storagePath,
+        String fileSystemType,
         List<Certificate> certificates,
-        AuthenticationConfig logins,
+        AuthenticationConfig authConfig,
         List<String> flagWarnings,
-        String heapHolders,
+        String heapConsumers,
         Optional<BackupStatus> backups) {
     public HostDiagnostics {
         certificates = List.copyOf(certificates);
@@ -32,9 +32,9 @@ public record HostDiagnostics(
     /**
      * A TLS certificate that the node uses.
      *
-     * @param use the parties to which the node presents the certificate, such as "clients"
-     * @param end the certificate's expiry time
+     * @param audience the parties to which the node presents the certificate, such as "clients"
+     * @param notAfter the certificate's expiry time
      * @param missingHost this member's host if the certificate is not valid for that host, otherwise empty
      */
-    public record Certificate(String use, String file, String subject, Instant end, String missingHost) {}
+    public record Certificate(String audience, String file, String subject, Instant notAfter, String missingHost) {}
 }

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Handles the RPCs that list jobs, retire jobs, and list the refused pushes of all members. */
 final class JobCalls {
-    private static final int NAMED_MAX = 20;
+    private static final int PREVIEW_GROUPS_MAX = 20;
     private static final int PAGE_BYTES = 2 << 20;
     private static final int JSON_BYTES_MAX = 8 << 20;
 
@@ -57,19 +57,19 @@ final class JobCalls {
     }
 
     ListJobsReply list(ListJobsRequest request, CallDeadline deadline) throws Exception {
-        JobQuery query = query(request);
-        ClusterView members = deadline.await(admin.survey());
-        StateView view = deadline.await(reader.linearizable());
-        JobEvaluator judge = new JobEvaluator(view, Permissions.ALL, Instant.now());
-        JobList jobs = query.jobs(judge);
+        JobQuery query = parseQuery(request);
+        ClusterView members = deadline.await(admin.collectReports());
+        StateView view = deadline.await(reader.readLinearizable());
+        JobEvaluator evaluator = new JobEvaluator(view, Permissions.ALL, Instant.now());
+        JobList jobs = query.findJobs(evaluator);
         ListJobsReply.Builder reply = ListJobsReply.newBuilder()
                 .setTotal(jobs.size())
-                .addAllSilent(members.silentNames())
+                .addAllSilent(members.unreachableMemberNames())
                 .setAppliedIndex(view.position().appliedIndex());
         long bytes = 0;
-        for (Job job : JobsV2.page(query, judge, jobs)) {
-            ByteString json = request.getWithJson() ? json(job) : ByteString.EMPTY;
-            reply.addJobs(summary(job).toBuilder().setJson(json));
+        for (Job job : JobsV2.selectPage(query, evaluator, jobs)) {
+            ByteString json = request.getWithJson() ? toJson(job) : ByteString.EMPTY;
+            reply.addJobs(toSummary(job).toBuilder().setJson(json));
             bytes += json.size();
             if (bytes > PAGE_BYTES) {
                 break;
@@ -82,7 +82,7 @@ final class JobCalls {
      * Serializes a job as JSON, or returns empty bytes if the JSON reaches the size limit. The limit is needed because
      * each run repeats its group's labels, which can be very long.
      */
-    private static ByteString json(Job job) throws IOException {
+    private static ByteString toJson(Job job) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
@@ -91,7 +91,7 @@ final class JobCalls {
                 }
             }
         };
-        JobsV2.job(job).writeTo(out);
+        JobsV2.buildJobEntry(job).writeTo(out);
         return out.size() < JSON_BYTES_MAX ? ByteString.copyFrom(out.toByteArray()) : ByteString.EMPTY;
     }
 
@@ -103,54 +103,54 @@ final class JobCalls {
         RetireJobReply.Builder reply = RetireJobReply.newBuilder();
         if (request.getDryRun()) {
             Retirement.Preview preview = deletions.previewRetirement(
-                    OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement);
+                    OperatorIdentity.currentClient(), deadline.await(reader.readLinearizable()), retirement);
             preview.keys().stream()
-                    .limit(NAMED_MAX)
-                    .forEach(key -> reply.addMatchingBuilder().addAllLabels(GroupKeys.messages(key)));
+                    .limit(PREVIEW_GROUPS_MAX)
+                    .forEach(key -> reply.addMatchingBuilder().addAllLabels(GroupKeys.toProto(key)));
             return reply.setGroups(preview.keys().size())
                     .addAllWarnings(preview.warnings())
                     .build();
         }
-        Retirement.Done done = deadline.await(deletions.retire(
-                OperatorIdentity.client(), deadline.await(reader.linearizable()), retirement, reader::linearizable));
-        return reply.setGroups(done.groups())
-                .setNotRestorable(done.notRestorable())
-                .setDeletion(done.deletion().orElse(0))
-                .addAllWarnings(done.warnings())
+        Retirement.Result result = deadline.await(deletions.retire(
+                OperatorIdentity.currentClient(), deadline.await(reader.readLinearizable()), retirement, reader::readLinearizable));
+        return reply.setGroups(result.groups())
+                .setNotRestorable(result.notRestorable())
+                .setDeletion(result.deletionId().orElse(0))
+                .addAllWarnings(result.warnings())
                 .build();
     }
 
-    ListRefusedPushesReply refusedPushes(ListRefusedPushesRequest request, CallDeadline deadline) throws Exception {
-        ClusterView members = deadline.await(admin.survey());
+    ListRefusedPushesReply listRefusedPushes(ListRefusedPushesRequest request, CallDeadline deadline) throws Exception {
+        ClusterView members = deadline.await(admin.collectReports());
         ListRefusedPushesReply.Builder reply =
-                ListRefusedPushesReply.newBuilder().addAllSilent(members.silentNames());
-        members.refusedPushes(request.getJob()).forEach(push -> reply.addPushes(push.toMessage()));
+                ListRefusedPushesReply.newBuilder().addAllSilent(members.unreachableMemberNames());
+        members.refusedPushes(request.getJob()).forEach(push -> reply.addPushes(push.toProto()));
         return reply.build();
     }
 
     /** Converts the request to a job query, with the same validation as the HTTP API. */
-    private static JobQuery query(ListJobsRequest request) throws InvalidParameterException {
-        Map<String, List<String>> given = new HashMap<>();
-        given.put("job", List.of(request.getJob()));
-        given.put("search", List.of(request.getSearch()));
-        given.put("state", List.of(request.getState()));
-        given.put("offset", List.of(Integer.toString(request.getOffset())));
-        given.put("limit", List.of(request.getLimit() == 0 ? "" : Integer.toString(request.getLimit())));
-        given.values().removeIf(value -> value.contains(""));
-        return JobQuery.of(Parameters.of(given, JobQuery.parameters()));
+    private static JobQuery parseQuery(ListJobsRequest request) throws InvalidParameterException {
+        Map<String, List<String>> parameters = new HashMap<>();
+        parameters.put("job", List.of(request.getJob()));
+        parameters.put("search", List.of(request.getSearch()));
+        parameters.put("state", List.of(request.getState()));
+        parameters.put("offset", List.of(Integer.toString(request.getOffset())));
+        parameters.put("limit", List.of(request.getLimit() == 0 ? "" : Integer.toString(request.getLimit())));
+        parameters.values().removeIf(value -> value.contains(""));
+        return JobQuery.of(Parameters.of(parameters, JobQuery.parameterNames()));
     }
 
-    private static JobSummary summary(Job job) {
+    private static JobSummary toSummary(Job job) {
         JobSummary.Builder summary = JobSummary.newBuilder()
                 .setJob(job.name())
-                .setState(job.state().word())
-                .setGroups(job.groups())
-                .setFailingGroups(job.failingGroups())
+                .setState(job.state().lowerCaseName())
+                .setGroups(job.groupCount())
+                .setFailingGroups(job.failingCheckCount())
                 .setPushNanos(job.pushTimeNanos());
         job.failure()
-                .ifPresent(fault -> summary.setFailureReason(fault.reason())
-                        .setFailureCause(fault.cause().word())
-                        .addAllFailureLabels(GroupKeys.messages(fault.key())));
+                .ifPresent(failure -> summary.setFailureReason(failure.reason())
+                        .setFailureCause(failure.cause().lowerCaseName())
+                        .addAllFailureLabels(GroupKeys.toProto(failure.key())));
         job.lastOutput().map(FailureCause::output).ifPresent(summary::setLastOutput);
         job.expectation()
                 .ifPresent(expectation -> summary.setIntervalSeconds(
@@ -162,27 +162,27 @@ final class JobCalls {
                 .flatMap(Job.Expectation::cron)
                 .ifPresent(cron -> summary.setCron(cron.cron().toString())
                         .setTimezone(cron.zone().getId()));
-        summary.setJudgedGroups(job.silent().judged())
-                .setOverdueGroups(job.silent().count());
-        job.silent()
-                .first()
+        summary.setJudgedGroups(job.overdueChecks().evaluatedCount())
+                .setOverdueGroups(job.overdueChecks().count());
+        job.overdueChecks()
+                .oldest()
                 .forEach(group -> summary.addFirstOverdueBuilder()
-                        .addAllLabels(GroupKeys.messages(group.key()))
+                        .addAllLabels(GroupKeys.toProto(group.key()))
                         .setPushNanos(group.lastRunNanos()));
         for (PastRun run : job.runs()) {
-            JobSummary.Run.Builder added = summary.addRunsBuilder()
-                    .setResult(run.result().word())
+            JobSummary.Run.Builder runSummary = summary.addRunsBuilder()
+                    .setResult(run.result().lowerCaseName())
                     .setTimeNanos(ChronoUnit.NANOS.between(Instant.EPOCH, run.time()));
-            run.duration().map(Duration::toNanos).ifPresent(added::setDurationNanos);
+            run.duration().map(Duration::toNanos).ifPresent(runSummary::setDurationNanos);
         }
-        job.warnings().forEach(each -> summary.addWarnings(each.warning().text()));
-        job.flaky()
+        job.warnings().forEach(each -> summary.addWarnings(each.warning().formatMessage()));
+        job.flapping()
                 .forEach(each -> summary.addWarnings(
-                        each.reason() + " on " + Utf16.cut(each.key().toString(), 200)));
-        job.description()
-                .ifPresent(known -> summary.setDescription(
-                        "a ping from " + known.source() + " set " + RuleKey.describe(known.settings()) + " at "
-                                + Instant.ofEpochSecond(0, known.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
+                        each.reason() + " on " + Utf16.truncate(each.key().toString(), 200)));
+        job.pingSettings()
+                .ifPresent(description -> summary.setDescription(
+                        "a ping from " + description.source() + " set " + RuleKey.describe(description.settings()) + " at "
+                                + Instant.ofEpochSecond(0, description.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
                                 + "; a rule would override this"));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();

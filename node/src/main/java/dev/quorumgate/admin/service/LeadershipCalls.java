@@ -7,7 +7,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.proto.admin.TransferLeadershipReply;
 import dev.quorumgate.proto.admin.TransferLeadershipRequest;
 import dev.quorumgate.storage.directory.NodeId;
@@ -17,49 +17,49 @@ import java.util.concurrent.TimeUnit;
 /** Handles the RPC that transfers leadership. Runs on the leader. */
 final class LeadershipCalls {
     private final ClusterAdmin admin;
-    private final CallForwarder forwarding;
+    private final CallForwarder forwarder;
 
-    LeadershipCalls(ClusterAdmin admin, CallForwarder forwarding) {
+    LeadershipCalls(ClusterAdmin admin, CallForwarder forwarder) {
         this.admin = admin;
-        this.forwarding = forwarding;
+        this.forwarder = forwarder;
     }
 
     TransferLeadershipReply transfer(TransferLeadershipRequest request, CallDeadline deadline) throws Exception {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Member leader;
         if (request.getTo().equals(admin.self().name())) {
             leader = admin.self();
         } else {
-            ClusterView view = MemberPoll.ask(admin, deadline);
-            requireOthers(view);
+            ClusterView view = MemberPoll.collectReports(admin, deadline);
+            requireElectionPossible(view);
             if (request.getStepDown()) {
-                leader = deadline.await(admin.stepDown(deadline.left()));
+                leader = deadline.await(admin.stepDown(deadline.remaining()));
             } else {
-                NodeId to = request.getTo().isEmpty()
-                        ? nextLeader(view, admin.self().id())
-                        : nextLeader(forwarding.member(request.getTo()), view);
-                leader = deadline.await(admin.transferLeadership(to, deadline.left()));
+                NodeId target = request.getTo().isEmpty()
+                        ? chooseNextLeader(view, admin.self().id())
+                        : requireEligibleLeader(forwarder.requireMember(request.getTo()), view);
+                leader = deadline.await(admin.transferLeadership(target, deadline.remaining()));
             }
         }
         return TransferLeadershipReply.newBuilder()
                 .setLeader(leader.name())
                 .setLeaderBefore(admin.self().name())
-                .setTerm(admin.report().term())
-                .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun))
+                .setTerm(admin.localReport().term())
+                .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
                 .build();
     }
 
-    private static void requireOthers(ClusterView view) throws RefusedException {
+    private static void requireElectionPossible(ClusterView view) throws UnsafeOperationException {
         if (view.configuration().voters().size() == 1) {
-            throw new RefusedException(
+            throw new UnsafeOperationException(
                     "there is no other voter that could become leader",
                     Optional.empty(),
                     "add another member first",
                     false);
         }
-        if (view.safety().tolerance() < 0) {
-            throw new RefusedException(
-                    "only " + view.safety().healthy() + " of " + view.safety().voters()
+        if (view.quorumSafety().tolerance() < 0) {
+            throw new UnsafeOperationException(
+                    "only " + view.quorumSafety().healthy() + " of " + view.quorumSafety().voters()
                             + " voters are healthy, so another leader might not be elected",
                     Optional.empty(),
                     "repair the other members first: quorumgate status",
@@ -67,33 +67,33 @@ final class LeadershipCalls {
         }
     }
 
-    private static NodeId nextLeader(ClusterView view, NodeId leader) throws RefusedException {
-        return view.candidates(leader).stream()
+    private static NodeId chooseNextLeader(ClusterView view, NodeId leader) throws UnsafeOperationException {
+        return view.leaderCandidates(leader).stream()
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(
+                .orElseThrow(() -> new UnsafeOperationException(
                         "no other voter is healthy and not drained",
                         Optional.empty(),
                         "repair the other members first: quorumgate status",
                         false));
     }
 
-    private static NodeId nextLeader(Member to, ClusterView view) throws RefusedException {
-        if (!view.configuration().isVoter(to.id())) {
-            throw refused(to, "it is a non-voter", "quorumgate member promote " + to.name());
+    private static NodeId requireEligibleLeader(Member target, ClusterView view) throws UnsafeOperationException {
+        if (!view.configuration().isVoter(target.id())) {
+            throw ineligibleLeaderError(target, "it is a non-voter", "quorumgate member promote " + target.name());
         }
-        if (!view.isHealthy(to.id())) {
-            throw refused(
-                    to,
-                    Optional.ofNullable(view.silent().get(to.id())).orElse("it is far behind, or its disk is full"),
+        if (!view.isHealthy(target.id())) {
+            throw ineligibleLeaderError(
+                    target,
+                    Optional.ofNullable(view.unreachable().get(target.id())).orElse("it is far behind, or its disk is full"),
                     "choose another member, or omit the name to use the most up-to-date member");
         }
-        if (view.of(to.id()).filter(NodeReport::drained).isPresent()) {
-            throw refused(to, "it is drained", "quorumgate undrain " + to.name());
+        if (view.reportOf(target.id()).filter(NodeReport::isDrained).isPresent()) {
+            throw ineligibleLeaderError(target, "it is drained", "quorumgate undrain " + target.name());
         }
-        return to.id();
+        return target.id();
     }
 
-    private static RefusedException refused(Member to, String why, String instead) {
-        return new RefusedException(to.name() + " cannot become leader: " + why, Optional.empty(), instead, false);
+    private static UnsafeOperationException ineligibleLeaderError(Member target, String reason, String remedy) {
+        return new UnsafeOperationException(target.name() + " cannot become leader: " + reason, Optional.empty(), remedy, false);
     }
 }

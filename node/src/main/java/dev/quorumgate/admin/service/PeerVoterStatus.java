@@ -16,48 +16,48 @@ import java.util.stream.Stream;
  * @param isForced true if the operator accepts that all drained nodes stop
  */
 record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
-    boolean hasReady() {
-        return reports().anyMatch(NodeReport::isReady);
+    boolean hasReadyPeer() {
+        return peerReports().anyMatch(NodeReport::isReady);
     }
 
     /**
      * Returns whether this node can stop without a quorum check, because it is a non-voter or all other voters already
      * have permission to stop.
      */
-    boolean needNoMajority() {
+    boolean canSkipQuorumCheck() {
         return !view.configuration().isVoter(self.id())
-                || reports().filter(this::isGivenUp).count() == members().count();
+                || peerReports().filter(this::isStopApproved).count() == peerVoters().count();
     }
 
     /**
      * Returns whether every other voter reports that it is about to stop. An unreachable voter may have failed, so it
      * does not count as stopping.
      */
-    boolean areAllLeaving() {
-        return reports().filter(this::isLeaving).count() == members().count();
+    boolean areAllStopping() {
+        return peerReports().filter(this::isStoppingOrQueued).count() == peerVoters().count();
     }
 
     /** Returns whether the cluster has a leader, and the reachable voters, including this node, form a quorum. */
-    boolean showWorkingCluster() {
-        return view.leader().isPresent()
-                && reports().count() + 1 >= view.safety().majority();
+    boolean hasLeaderAndQuorum() {
+        return view.leaderReport().isPresent()
+                && peerReports().count() + 1 >= view.quorumSafety().quorumSize();
     }
 
     /** Returns whether a quorum of other voters will keep running and has applied the given log index. */
-    boolean areMajority(long index) {
-        return isMajority(report -> keepsRunning(report) && report.appliedIndex() >= index);
+    boolean hasCaughtUpQuorum(long index) {
+        return hasQuorumMatching(report -> willKeepRunning(report) && report.appliedIndex() >= index);
     }
 
     /**
      * Returns whether a quorum would keep running without this node, provided that voters whose names sort later
      * withdraw their pending requests to stop.
      */
-    boolean mayBeMajority() {
-        return isMajority(report -> keepsRunning(report) || isLaterClaim(report));
+    boolean canKeepQuorum() {
+        return hasQuorumMatching(report -> willKeepRunning(report) || isLowerPriorityStopClaim(report));
     }
 
-    boolean hasLaterClaim() {
-        return reports().anyMatch(this::isLaterClaim);
+    boolean hasLowerPriorityStopClaim() {
+        return peerReports().anyMatch(this::isLowerPriorityStopClaim);
     }
 
     /**
@@ -65,27 +65,27 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
      * versions wait for drained nodes whose names sort earlier, so this node must stay in service until the peer has
      * restarted.
      */
-    boolean olderVersionGoesFirst() {
-        return !needNoMajority()
-                && !mayBeMajority()
-                && reports().anyMatch(report -> isOlderAndDrained(report) && isLater(report));
+    boolean shouldYieldToLegacyPeer() {
+        return !canSkipQuorumCheck()
+                && !canKeepQuorum()
+                && peerReports().anyMatch(report -> isDrainedLegacyPeer(report) && hasLowerStopPriority(report));
     }
 
-    List<String> unreadyNames() {
-        return members()
-                .filter(voter -> view.of(voter.id()).filter(NodeReport::isReady).isEmpty())
+    List<String> unreadyPeerNames() {
+        return peerVoters()
+                .filter(voter -> view.reportOf(voter.id()).filter(NodeReport::isReady).isEmpty())
                 .map(Member::name)
                 .toList();
     }
 
-    List<String> stoppingNames() {
-        return reports()
+    List<String> stoppingPeerNames() {
+        return peerReports()
                 .filter(PeerVoterStatus::mayStop)
                 .map(report -> report.self().name())
                 .toList();
     }
 
-    private boolean isLeaving(NodeReport report) {
+    private boolean isStoppingOrQueued(NodeReport report) {
         return mayStop(report) || report.stopState() == StopState.QUEUED;
     }
 
@@ -93,45 +93,45 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
      * Returns whether the voter has permission to stop, or is drained during a forced stop. A pending request to stop
      * is not enough, because it may be rejected.
      */
-    private boolean isGivenUp(NodeReport report) {
-        return report.stopState() == StopState.PERMITTED || (isForced && report.drained());
+    private boolean isStopApproved(NodeReport report) {
+        return report.stopState() == StopState.PERMITTED || (isForced && report.isDrained());
     }
 
     /**
      * Returns whether the voter will remain available for a quorum. A voter with a full disk counts, because it can
      * still vote, and the remedy may be a rolling restart.
      */
-    private boolean keepsRunning(NodeReport report) {
+    private boolean willKeepRunning(NodeReport report) {
         return !mayStop(report)
-                && (report.isReady() || report.drained())
-                && (view.isHealthy(report.self().id()) || report.has(Alarm.Kind.NOSPACE));
+                && (report.isReady() || report.isDrained())
+                && (view.isHealthy(report.self().id()) || report.hasAlarm(Alarm.Kind.NOSPACE));
     }
 
     private static boolean mayStop(NodeReport report) {
-        return report.mayStop() || isOlderAndDrained(report);
+        return report.isStopPending() || isDrainedLegacyPeer(report);
     }
 
-    private static boolean isOlderAndDrained(NodeReport report) {
-        return report.stopState() == StopState.STOP_STATE_UNSPECIFIED && report.drained();
+    private static boolean isDrainedLegacyPeer(NodeReport report) {
+        return report.stopState() == StopState.STOP_STATE_UNSPECIFIED && report.isDrained();
     }
 
-    private boolean isLaterClaim(NodeReport report) {
-        return report.stopState() == StopState.CLAIMING && isLater(report);
+    private boolean isLowerPriorityStopClaim(NodeReport report) {
+        return report.stopState() == StopState.CLAIMING && hasLowerStopPriority(report);
     }
 
-    private boolean isLater(NodeReport report) {
+    private boolean hasLowerStopPriority(NodeReport report) {
         return self.name().compareTo(report.self().name()) < 0;
     }
 
-    private boolean isMajority(Predicate<NodeReport> counts) {
-        return reports().filter(counts).count() >= view.safety().majority();
+    private boolean hasQuorumMatching(Predicate<NodeReport> filter) {
+        return peerReports().filter(filter).count() >= view.quorumSafety().quorumSize();
     }
 
-    private Stream<NodeReport> reports() {
-        return members().flatMap(voter -> view.of(voter.id()).stream());
+    private Stream<NodeReport> peerReports() {
+        return peerVoters().flatMap(voter -> view.reportOf(voter.id()).stream());
     }
 
-    private Stream<Member> members() {
+    private Stream<Member> peerVoters() {
         return view.configuration().voters().stream()
                 .filter(voter -> !voter.id().equals(self.id()));
     }

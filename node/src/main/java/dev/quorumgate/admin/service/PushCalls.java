@@ -20,7 +20,7 @@ import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.storage.codec.SavedGroupCodec;
+import dev.quorumgate.storage.codec.GroupBackupStateCodec;
 import java.util.Optional;
 
 /** Handles the push RPC for operators, with the same validation and messages as the HTTP API. */
@@ -34,67 +34,67 @@ final class PushCalls {
     }
 
     PushReply push(PushRequest request, CallDeadline deadline) throws Exception {
-        Client client = Client.operator(
+        Client client = Client.forOperator(
                 new Actor(OperatorIdentity.current().user(), "quorumgate push"),
                 RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
-                Client.hashOfKey(request.getIdempotencyKey()));
+                Client.hashIdempotencyKey(request.getIdempotencyKey()));
         Push push = new Push(
-                key(client, request),
+                parseGroupingKey(client, request),
                 request.getReplaceGroup() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
                 request.getContentType(),
                 request.hasPushedAtNanos() || request.hasSavedGroup()
-                        ? Optional.of(new Command.Times(
+                        ? Optional.of(new Command.ImportMetadata(
                                 request.getPushedAtNanos(),
                                 request.getFailedAtNanos(),
                                 request.getUndoDeletion(),
                                 request.getAddToTotals(),
-                                savedGroup(request)))
+                                decodeBackupState(request)))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
-        return reply(deadline.await(
+        return toReply(deadline.await(
                 request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
     }
 
-    private static Optional<GroupBackupState> savedGroup(PushRequest request) {
+    private static Optional<GroupBackupState> decodeBackupState(PushRequest request) {
         try {
             return request.hasSavedGroup()
-                    ? Optional.of(SavedGroupCodec.decode(request.getSavedGroup()))
+                    ? Optional.of(GroupBackupStateCodec.decode(request.getSavedGroup()))
                     : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             throw new RequestException(RefusalReason.MALFORMED, "saved_group cannot be read: " + e.getMessage());
         }
     }
 
-    private GroupingKey key(Client client, PushRequest request) {
+    private GroupingKey parseGroupingKey(Client client, PushRequest request) {
         try {
-            return GroupKeys.of(
+            return GroupKeys.fromProto(
                     request.getLabelsList(),
                     request.hasSavedGroup()
                             ? NameRules.UTF8
-                            : service.settings().names());
+                            : service.settings().nameRules());
         } catch (RequestException malformed) {
             boolean isImport = request.hasPushedAtNanos();
-            throw request.getDryRun() || isImport ? malformed : service.refuse(client, malformed);
+            throw request.getDryRun() || isImport ? malformed : service.recordRefusal(client, malformed);
         }
     }
 
-    private static PushReply reply(PushResult result) {
+    private static PushReply toReply(PushResult result) {
         PushReply.Builder reply = PushReply.newBuilder()
                 .setFamilies(result.size().families())
                 .setSeries(result.size().series());
         if (result instanceof PushResult.Refused refused) {
-            if (refused.refusal().logFailure().isPresent()) {
+            if (refused.refusal().replicationFailure().isPresent()) {
                 throw refused.refusal(); // becomes a gRPC error, as in all other RPCs
             }
             return reply.setStatus(refused.reason().status())
-                    .setText(refused.text())
+                    .setText(refused.message())
                     .build();
         }
-        ((PushResult.Accepted) result).hint().ifPresent(hint -> describe(hint, reply));
+        ((PushResult.Accepted) result).hint().ifPresent(hint -> addHint(hint, reply));
         return reply.setStatus(OK).build();
     }
 
-    private static void describe(Hint hint, PushReply.Builder reply) {
+    private static void addHint(Hint hint, PushReply.Builder reply) {
         reply.setPushedSince(hint instanceof Hint.PushedSince
                         || hint == Hint.OwnTotals.KEPT
                         || hint == Hint.OwnTotals.IMPORTED_BEFORE)
@@ -105,8 +105,8 @@ final class PushCalls {
         } else if (hint instanceof Hint.FromBackup backup) {
             reply.addAllBackupEffects(
                     backup.effects().stream().map(Enum::name).sorted().toList());
-        } else if (hint instanceof Hint.Treatment treatment) {
-            reply.setHint(treatment.sentence());
+        } else if (hint instanceof Hint.MetricNotice treatment) {
+            reply.setHint(treatment.message());
         } else if (hint instanceof Hint.Repeated) {
             reply.setHint(Hint.Repeated.SENTENCE);
         }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares the data of all members at one log index, and lists the first groups that differ. */
 final class ReplicaVerifier {
-    private static final int TRIES = 10;
-    private static final int DIFFERENCES = 10;
+    private static final int ATTEMPTS_MAX = 10;
+    private static final int DEFAULT_DIFFERENCES = 10;
     private static final int DIFFERENCES_MAX = 1000;
 
     private final ClusterAdmin admin;
@@ -38,63 +38,63 @@ final class ReplicaVerifier {
         ClusterView view = null;
         // Members retain only their latest barrier, so retry if another barrier, such as a health check's, follows
         // ours.
-        for (int i = 0; i < TRIES && (view == null || !isOfOneMark(view, index)); i++) {
-            index = deadline.await(admin.mark(deadline.leftForAnother()));
-            view = MemberPoll.ask(admin, index, deadline.left().dividedBy(2));
+        for (int i = 0; i < ATTEMPTS_MAX && (view == null || !areAllAtSameBarrier(view, index)); i++) {
+            index = deadline.await(admin.appendBarrier(deadline.remoteCallTimeout()));
+            view = MemberPoll.collectReports(admin, index, deadline.remaining().dividedBy(2));
         }
-        if (view == null || !isOfOneMark(view, index)) {
+        if (view == null || !areAllAtSameBarrier(view, index)) {
             throw Status.ABORTED
                     .withDescription("other verifications are in progress; try again")
                     .asRuntimeException();
         }
-        return compared(index, view, limit(differencesMax), deadline);
+        return compareReplicas(index, view, resolveDifferenceLimit(differencesMax), deadline);
     }
 
-    private static int limit(int wanted) {
-        return wanted <= 0 ? DIFFERENCES : Math.min(wanted, DIFFERENCES_MAX);
+    private static int resolveDifferenceLimit(int requested) {
+        return requested <= 0 ? DEFAULT_DIFFERENCES : Math.min(requested, DIFFERENCES_MAX);
     }
 
     /**
      * Returns whether every member that has applied {@code index} reports its state hash for the barrier entry at that
      * index.
      */
-    private static boolean isOfOneMark(ClusterView view, long index) {
+    private static boolean areAllAtSameBarrier(ClusterView view, long index) {
         return view.reports().values().stream()
-                .allMatch(report -> report.appliedIndex() < index || isMarkedAt(report, index));
+                .allMatch(report -> report.appliedIndex() < index || hasBarrierAt(report, index));
     }
 
-    private static boolean isMarkedAt(NodeReport report, long index) {
+    private static boolean hasBarrierAt(NodeReport report, long index) {
         return report.message().hasMarkedIndex() && report.message().getMarkedIndex() == index;
     }
 
-    private VerifyReply compared(long index, ClusterView view, int differencesMax, CallDeadline deadline)
+    private VerifyReply compareReplicas(long index, ClusterView view, int differencesMax, CallDeadline deadline)
             throws IOException {
         VerifyReply.Builder reply = VerifyReply.newBuilder().setIndex(index);
         List<Member> comparable = new ArrayList<>();
-        List<Member> members = view.configuration().all();
+        List<Member> members = view.configuration().allMembers();
         for (Member member : members) {
             VerifyReply.Member.Builder row = VerifyReply.Member.newBuilder().setName(member.name());
-            Optional<NodeReport> marked = view.of(member.id()).filter(report -> isMarkedAt(report, index));
-            if (marked.isPresent()) {
-                row.setStateHash(marked.get().message().getMarkedHash())
-                        .setGroups(marked.get().message().getMarkedGroups());
+            Optional<NodeReport> barrierReport = view.reportOf(member.id()).filter(report -> hasBarrierAt(report, index));
+            if (barrierReport.isPresent()) {
+                row.setStateHash(barrierReport.get().message().getMarkedHash())
+                        .setGroups(barrierReport.get().message().getMarkedGroups());
                 comparable.add(member);
             } else {
-                row.setProblem(problem(view, member.id(), index));
+                row.setProblem(describeMissingHash(view, member.id(), index));
             }
             reply.addMembers(row);
         }
-        boolean differ = reply.getMembersList().stream()
+        boolean hashesDiffer = reply.getMembersList().stream()
                         .filter(member -> member.getProblem().isEmpty())
                         .map(VerifyReply.Member::getStateHash)
                         .distinct()
                         .count()
                 > 1;
         sendResults(reply, comparable, index);
-        if (differ) {
+        if (hashesDiffer) {
             addDifferences(reply, members, comparable, differencesMax, deadline);
         }
-        return reply.setEqual(!differ && comparable.size() == members.size()).build();
+        return reply.setEqual(!hashesDiffer && comparable.size() == members.size()).build();
     }
 
     /**
@@ -106,44 +106,44 @@ final class ReplicaVerifier {
                 .filter(row -> row.getProblem().isEmpty())
                 .collect(Collectors.toMap(VerifyReply.Member::getName, VerifyReply.Member::getStateHash));
         for (Member member : compared) {
-            Long own = hashes.get(member.name());
-            long same =
-                    hashes.values().stream().filter(hash -> hash.equals(own)).count();
-            admin.sendComparison(member, same * 2 > compared.size(), index);
+            Long memberHash = hashes.get(member.name());
+            long matchCount =
+                    hashes.values().stream().filter(hash -> hash.equals(memberHash)).count();
+            admin.sendVerificationResult(member, matchCount * 2 > compared.size(), index);
         }
     }
 
-    private static String problem(ClusterView view, NodeId id, long index) {
-        return view.of(id)
+    private static String describeMissingHash(ClusterView view, NodeId id, long index) {
+        return view.reportOf(id)
                 .map(report -> "has applied " + report.appliedIndex() + " of " + index)
-                .orElseGet(() -> view.silent().getOrDefault(id, "does not respond"));
+                .orElseGet(() -> view.unreachable().getOrDefault(id, "does not respond"));
     }
 
     /** Compares the members' group hashes in key order, and adds up to {@code max} differing groups to the reply. */
     private void addDifferences(
-            VerifyReply.Builder reply, List<Member> members, List<Member> asked, int max, CallDeadline deadline)
+            VerifyReply.Builder reply, List<Member> members, List<Member> comparable, int max, CallDeadline deadline)
             throws IOException {
-        List<Digests> digests = new ArrayList<>();
+        List<DigestCursor> cursors = new ArrayList<>();
         for (Member member : members) {
-            digests.add(
-                    asked.contains(member)
-                            ? new Digests(admin.digestsOf(member, reply.getIndex(), deadline.left()))
-                            : Digests.NONE);
+            cursors.add(
+                    comparable.contains(member)
+                            ? new DigestCursor(admin.fetchGroupDigests(member, reply.getIndex(), deadline.remaining()))
+                            : DigestCursor.NONE);
         }
         try {
             while (reply.getDifferencesCount() < max) {
                 Optional<GroupDigest> next =
-                        digests.stream().flatMap(each -> each.first().stream()).min(GroupDigest::compareKeys);
+                        cursors.stream().flatMap(cursor -> cursor.peek().stream()).min(GroupDigest::compareKeys);
                 if (next.isEmpty()) {
                     return;
                 }
                 VerifyReply.Difference.Builder difference = VerifyReply.Difference.newBuilder()
                         .setGroup(GroupingKey.decode(next.get().key()).toString());
                 boolean differs = false;
-                for (Digests each : digests) {
-                    long hash = each.take(next.get());
+                for (DigestCursor cursor : cursors) {
+                    long hash = cursor.consumeHash(next.get());
                     difference.addHashes(hash);
-                    differs |= each != Digests.NONE && hash != next.get().hash();
+                    differs |= cursor != DigestCursor.NONE && hash != next.get().hash();
                 }
                 if (differs) {
                     reply.addDifferences(difference);
@@ -155,36 +155,36 @@ final class ReplicaVerifier {
     }
 
     /** A cursor over one member's group digests, in key order. */
-    private static final class Digests {
-        static final Digests NONE = new Digests(List.<GroupDigest>of().iterator());
+    private static final class DigestCursor {
+        static final DigestCursor NONE = new DigestCursor(List.<GroupDigest>of().iterator());
 
-        private final Iterator<GroupDigest> rest;
-        private @Nullable GroupDigest first;
+        private final Iterator<GroupDigest> iterator;
+        private @Nullable GroupDigest head;
 
-        Digests(Iterator<GroupDigest> rest) {
-            this.rest = rest;
+        DigestCursor(Iterator<GroupDigest> iterator) {
+            this.iterator = iterator;
             advance();
         }
 
-        Optional<GroupDigest> first() {
-            return Optional.ofNullable(first);
+        Optional<GroupDigest> peek() {
+            return Optional.ofNullable(head);
         }
 
         /**
          * Returns the member's hash of the given group and advances the cursor, or returns 0 if the member lacks the
          * group.
          */
-        long take(GroupDigest group) {
-            GroupDigest mine = first;
-            if (mine == null || mine.compareKeys(group) != 0) {
+        long consumeHash(GroupDigest group) {
+            GroupDigest current = head;
+            if (current == null || current.compareKeys(group) != 0) {
                 return 0;
             }
             advance();
-            return mine.hash();
+            return current.hash();
         }
 
         private void advance() {
-            first = rest.hasNext() ? rest.next() : null;
+            head = iterator.hasNext() ? iterator.next() : null;
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.admin.service.DiagnoseCalls.MemberLogins;
+import dev.quorumgate.admin.service.DiagnoseCalls.MemberAuthConfigs;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.cluster.log.StateReader;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
@@ -36,31 +36,31 @@ import java.util.stream.Stream;
 
 /** Handles the RPCs that read and replace the cluster's rules. */
 final class RulesCalls {
-    private static final int NAMED_MAX = 1000;
+    private static final int PREVIEW_GROUPS_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;
-    private static final int NEXT_RUNS = 3;
+    private static final int PREVIEW_RUNS = 3;
     private static final DateTimeFormatter LOCAL_TIME =
             DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH);
 
     private final StateReader reader;
     private final CommandAppender appender;
-    private final DiagnoseCalls diagnosis;
+    private final DiagnoseCalls diagnostics;
 
-    RulesCalls(StateReader reader, CommandAppender appender, DiagnoseCalls diagnosis) {
+    RulesCalls(StateReader reader, CommandAppender appender, DiagnoseCalls diagnostics) {
         this.reader = reader;
         this.appender = appender;
-        this.diagnosis = diagnosis;
+        this.diagnostics = diagnostics;
     }
 
     GetRulesReply get(CallDeadline deadline) throws Exception {
-        ActiveRules rules = deadline.await(reader.linearizable()).rules();
+        ActiveRules rules = deadline.await(reader.readLinearizable()).rules();
         return GetRulesReply.newBuilder()
                 .setText(rules.document().text())
                 .setVersion(rules.version())
                 .build();
     }
 
-    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong ifVersion, CallDeadline deadline) throws Exception {
+    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, CallDeadline deadline) throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         Rules rules;
         try {
@@ -69,35 +69,35 @@ final class RulesCalls {
             return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
                     .build();
         }
-        StateView view = deadline.await(reader.linearizable());
-        Command.SetRules change = new Command.SetRules(rules, ifVersion);
+        StateView view = deadline.await(reader.readLinearizable());
+        Command.SetRules change = new Command.SetRules(rules, expectedVersion);
         if (change.isOutdatedBy(view.rules().document(), view.rules().version())) {
-            throw outdated(change);
+            throw versionConflictError(change);
         }
-        describe(RulesPreview.of(view, rules, Instant.now()), reply);
-        review(view.rules().document(), rules, deadline, reply);
-        reply.addAllWarnings(IneffectiveSettings.of(rules, view))
-                .addAllWarnings(UnmonitoredJobs.of(rules, view))
-                .addAllWarnings(SharedScheduleCheck.of(rules, view));
-        boolean isRefused = request.getRefuseLockout() && reply.getNeedsConfirmation();
+        addPreview(RulesPreview.of(view, rules, Instant.now()), reply);
+        addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
+        reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
+                .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
+                .addAllWarnings(SharedScheduleCheck.findWarnings(rules, view));
+        boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
-        if (!request.getDryRun() && !isRefused && isChange) {
-            if (deadline.isOver()) {
+        if (!request.getDryRun() && !isRejected && isChange) {
+            if (deadline.isExpired()) {
                 // DEADLINE_EXCEEDED would mean that the effect is unknown.
                 throw Status.ABORTED
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            if (deadline.await(appender.append(OperatorIdentity.client(), change)) instanceof Outcome.Outdated) {
-                throw outdated(change);
+            if (deadline.await(appender.append(OperatorIdentity.currentClient(), change)) instanceof Outcome.RulesOutdated) {
+                throw versionConflictError(change);
             }
         }
         return reply.setPreviousText(view.rules().document().text()).build();
     }
 
-    private static RefusedException outdated(Command.SetRules change) {
-        return new RefusedException(
+    private static UnsafeOperationException versionConflictError(Command.SetRules change) {
+        return new UnsafeOperationException(
                 "nothing was changed, because the rules of the cluster are not at version "
                         + change.ifVersion().orElseThrow(),
                 Optional.empty(),
@@ -105,27 +105,27 @@ final class RulesCalls {
                 false);
     }
 
-    private void review(Rules before, Rules next, CallDeadline deadline, ApplyRulesReply.Builder reply) {
-        AccessUserCheck users = AccessUserCheck.of(next);
-        MemberLogins logins = users.named().isEmpty() ? MemberLogins.NOT_ASKED : diagnosis.logins(deadline);
-        reply.addAllWarnings(RuleWarnings.of(before, next, logins.known()))
-                .setNeedsConfirmation(users.locksOutAfter(AccessUserCheck.of(before), logins.known()));
-        logins.unknown()
+    private void addWarningsAndLockout(Rules oldRules, Rules newRules, CallDeadline deadline, ApplyRulesReply.Builder reply) {
+        AccessUserCheck users = AccessUserCheck.of(newRules);
+        MemberAuthConfigs authConfigs = users.namedUsers().isEmpty() ? MemberAuthConfigs.EMPTY : diagnostics.fetchAuthConfigs(deadline);
+        reply.addAllWarnings(RuleWarnings.find(oldRules, newRules, authConfigs.byMember()))
+                .setNeedsConfirmation(users.introducesLockout(AccessUserCheck.of(oldRules), authConfigs.byMember()));
+        authConfigs.unknownMembers()
                 .forEach(
                         member -> reply.addWarnings(
                                 "the users of " + member
                                         + " were not checked, because it does not respond or runs an older version; run 'doctor' later"));
     }
 
-    private static void describe(RulesPreview preview, ApplyRulesReply.Builder reply) {
-        for (RulesPreview.Match match : preview.rules()) {
+    private static void addPreview(RulesPreview preview, ApplyRulesReply.Builder reply) {
+        for (RulesPreview.RuleUsage match : preview.rules()) {
             ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
                     .setSelector(match.rule().selector().toString())
                     .setGroups(match.groups())
                     .setSeries(match.series());
-            if (match.rule().timing().flatMap(Schedule::of).orElse(null) instanceof CronSchedule cron) {
-                Stream.iterate(cron.next(Instant.now().getEpochSecond()), due -> cron.next(due.expected()))
-                        .limit(NEXT_RUNS)
+            if (match.rule().schedule().flatMap(Schedule::of).orElse(null) instanceof CronSchedule cron) {
+                Stream.iterate(cron.nextOccurrence(Instant.now().getEpochSecond()), due -> cron.nextOccurrence(due.expected()))
+                        .limit(PREVIEW_RUNS)
                         .forEach(due -> rule.addNextRuns(
                                 LOCAL_TIME.format(due.expectedAt().atZone(cron.zone()))));
             }
@@ -142,8 +142,8 @@ final class RulesCalls {
                         .setKind(effect.name().toLowerCase(Locale.ROOT))
                         .setGroups(keys.size())
                         .addAllFirstGroups(keys.stream()
-                                .limit(NAMED_MAX)
-                                .map(key -> Utf16.cut(key.toString(), KEY_LENGTH_MAX))
+                                .limit(PREVIEW_GROUPS_MAX)
+                                .map(key -> Utf16.truncate(key.toString(), KEY_LENGTH_MAX))
                                 .toList()));
     }
 }

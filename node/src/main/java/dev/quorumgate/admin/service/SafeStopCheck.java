@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SafeStopCheck {
     private static final Logger logger = LoggerFactory.getLogger(SafeStopCheck.class);
-    private static final long PAUSE_MILLIS = 10;
+    private static final long POLL_INTERVAL_MILLIS = 10;
 
     private final ClusterAdmin admin;
 
     /** The decision whether this node may stop, and the voter reports on which the decision is based. */
-    record Result(Stop stop, PeerVoterStatus others) {}
+    record Result(Stop stop, PeerVoterStatus peers) {}
 
     SafeStopCheck(ClusterAdmin admin) {
         this.admin = admin;
@@ -35,57 +35,57 @@ final class SafeStopCheck {
     /**
      * Decides whether this node may stop, and grants the permission if so.
      *
-     * @param others the other voters' recent status, checked first so that a node that cannot stop does not block other
+     * @param peers the other voters' recent status, checked first so that a node that cannot stop does not block other
      *     nodes by announcing its intent to stop
      */
-    Result run(PeerVoterStatus others, SetDrainedRequest request, CallDeadline deadline) throws InterruptedException {
-        if (others.needNoMajority() || (request.getAllowFullStop() && others.areAllLeaving())) {
-            return grantUnchecked(Stop.SAFE, others);
+    Result run(PeerVoterStatus peers, SetDrainedRequest request, CallDeadline deadline) throws InterruptedException {
+        if (peers.canSkipQuorumCheck() || (request.getAllowFullStop() && peers.areAllStopping())) {
+            return grantWithoutQuorumCheck(Stop.SAFE, peers);
         }
-        if (others.mayBeMajority()) {
+        if (peers.canKeepQuorum()) {
             // A restarted node may be ready before the leader reaches it, so require the peers to apply a new barrier
             // entry.
-            Optional<Long> mark = mark(deadline);
-            return mark.isPresent() ? claim(others, mark.get(), deadline) : new Result(Stop.COSTS_MAJORITY, others);
+            Optional<Long> barrierIndex = tryAppendBarrier(deadline);
+            return barrierIndex.isPresent() ? tryAcquireStopPermission(peers, barrierIndex.get(), deadline) : new Result(Stop.COSTS_MAJORITY, peers);
         }
         // A slow cluster may fail to confirm its leader in time, although it stores pushes.
-        if (others.showWorkingCluster() || hasMajority(deadline)) {
-            return new Result(Stop.COSTS_MAJORITY, others);
+        if (peers.hasLeaderAndQuorum() || hasConfirmedLeader(deadline)) {
+            return new Result(Stop.COSTS_MAJORITY, peers);
         }
         return request.getAcceptNoMajority()
-                ? grantUnchecked(Stop.COSTS_NOTHING, others)
-                : new Result(Stop.COSTS_NOTHING, others);
+                ? grantWithoutQuorumCheck(Stop.COSTS_NOTHING, peers)
+                : new Result(Stop.COSTS_NOTHING, peers);
     }
 
-    private Result claim(PeerVoterStatus before, long mark, CallDeadline deadline) throws InterruptedException {
+    private Result tryAcquireStopPermission(PeerVoterStatus initialStatus, long barrierIndex, CallDeadline deadline) throws InterruptedException {
         try (Claim claim = admin.stopPermission().claim()) {
             while (true) {
-                PeerVoterStatus others = new PeerVoterStatus(
-                        MemberPoll.ask(admin, mark, deadline.upTo(MemberPoll.TIME)), before.self(), before.isForced());
-                if (others.areMajority(mark)) {
-                    return grant(claim, Stop.SAFE, others);
+                PeerVoterStatus peers = new PeerVoterStatus(
+                        MemberPoll.collectReports(admin, barrierIndex, deadline.remainingAtMost(MemberPoll.TIMEOUT)), initialStatus.self(), initialStatus.isForced());
+                if (peers.hasCaughtUpQuorum(barrierIndex)) {
+                    return grantStopPermission(claim, Stop.SAFE, peers);
                 }
-                if (!others.hasLaterClaim() || !others.mayBeMajority() || deadline.isOver()) {
-                    return new Result(Stop.COSTS_MAJORITY, others);
+                if (!peers.hasLowerPriorityStopClaim() || !peers.canKeepQuorum() || deadline.isExpired()) {
+                    return new Result(Stop.COSTS_MAJORITY, peers);
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
             }
         }
     }
 
-    private Result grantUnchecked(Stop stop, PeerVoterStatus others) {
+    private Result grantWithoutQuorumCheck(Stop stop, PeerVoterStatus peers) {
         try (Claim claim = admin.stopPermission().claim()) {
-            return grant(claim, stop, others);
+            return grantStopPermission(claim, stop, peers);
         }
     }
 
-    private static Result grant(Claim claim, Stop stop, PeerVoterStatus others) {
-        return new Result(claim.grant() ? stop : Stop.COSTS_MAJORITY, others);
+    private static Result grantStopPermission(Claim claim, Stop stop, PeerVoterStatus peers) {
+        return new Result(claim.grant() ? stop : Stop.COSTS_MAJORITY, peers);
     }
 
-    private Optional<Long> mark(CallDeadline deadline) throws InterruptedException {
+    private Optional<Long> tryAppendBarrier(CallDeadline deadline) throws InterruptedException {
         try {
-            return Optional.of(deadline.await(admin.mark(deadline.upTo(MemberPoll.TIME))));
+            return Optional.of(deadline.await(admin.appendBarrier(deadline.remainingAtMost(MemberPoll.TIMEOUT))));
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -94,9 +94,9 @@ final class SafeStopCheck {
         }
     }
 
-    private boolean hasMajority(CallDeadline deadline) throws InterruptedException {
+    private boolean hasConfirmedLeader(CallDeadline deadline) throws InterruptedException {
         try {
-            admin.confirmedLeader(deadline.upTo(MemberPoll.TIME)).get();
+            admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT)).get();
             return true;
         } catch (ExecutionException e) {
             return false;

@@ -19,54 +19,54 @@ import java.util.OptionalLong;
 final class SeriesCalls {
     private final StateReader reader;
     private final DeletionService deletions;
-    private final NameRules names;
+    private final NameRules nameRules;
 
-    SeriesCalls(StateReader reader, DeletionService deletions, NameRules names) {
+    SeriesCalls(StateReader reader, DeletionService deletions, NameRules nameRules) {
         this.reader = reader;
         this.deletions = deletions;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
     DeleteSeriesReply delete(DeleteSeriesRequest request, CallDeadline deadline) throws Exception {
-        GroupingKey key = GroupKeys.of(request.getLabelsList(), names);
+        GroupingKey key = GroupKeys.fromProto(request.getLabelsList(), nameRules);
         SeriesQuery query = SeriesQuery.of(key, request.getSelector(), request.getExact());
-        StateView view = deadline.await(reader.linearizable());
-        OptionalLong expected =
+        StateView view = deadline.await(reader.readLinearizable());
+        OptionalLong expectedCount =
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
         try {
             return request.getDryRun()
-                    ? matching(deletions.previewSeries(OperatorIdentity.client(), view, query, expected))
-                    : deleted(deadline.await(deletions.deleteSeries(OperatorIdentity.client(), view, query, expected)));
+                    ? toPreviewReply(deletions.previewSeriesDeletion(OperatorIdentity.currentClient(), view, query, expectedCount))
+                    : toDeletionReply(deadline.await(deletions.deleteSeries(OperatorIdentity.currentClient(), view, query, expectedCount)));
         } catch (RequestException e) {
             throw e.reason() == RefusalReason.NOT_FOUND
-                    ? GroupCalls.noGroup(view, key)
+                    ? GroupCalls.groupNotFoundError(view, key)
                     : e; // adds a hint about CLI options
         }
     }
 
-    private static DeleteSeriesReply deleted(Outcome.SeriesChanged deleted) {
+    private static DeleteSeriesReply toDeletionReply(Outcome.SeriesChanged deleted) {
         return DeleteSeriesReply.newBuilder()
                 .setSeries(deleted.series())
-                .setDeletion(deleted.series() > deleted.lost() ? deleted.deletion() : 0)
+                .setDeletion(deleted.series() > deleted.lost() ? deleted.deletionId() : 0)
                 .setNotRestorable(deleted.lost())
                 .build();
     }
 
-    private DeleteSeriesReply matching(SeriesQuery.Found found) {
+    private DeleteSeriesReply toPreviewReply(SeriesQuery.Result matches) {
         DeleteSeriesReply.Builder reply = DeleteSeriesReply.newBuilder()
-                .setSeries(found.count())
-                .setNotRestorable(deletions.notRestorable(found));
-        for (SeriesQuery.Metric metric : found.metrics()) {
+                .setSeries(matches.count())
+                .setNotRestorable(deletions.estimateUnrestorableSeries(matches));
+        for (SeriesQuery.Metric metric : matches.metrics()) {
             reply.addMetricsBuilder()
                     .setName(metric.name())
-                    .setMatching(metric.matching())
+                    .setMatching(metric.matchCount())
                     .setSeries(metric.seriesCount());
         }
-        for (SeriesQuery.Series series : found.series()) {
-            DeleteSeriesReply.Series.Builder named = reply.addMatchingBuilder().setName(series.name());
+        for (SeriesQuery.Series series : matches.series()) {
+            DeleteSeriesReply.Series.Builder entry = reply.addMatchingBuilder().setName(series.name());
             series.labels()
                     .forEach(label ->
-                            named.addLabelsBuilder().setName(label.name()).setValue(label.value()));
+                            entry.addLabelsBuilder().setName(label.name()).setValue(label.value()));
         }
         return reply.build();
     }

@@ -17,63 +17,63 @@ import java.util.concurrent.TimeUnit;
 /** Handles the RPC that takes a Raft snapshot on one member or on all members. */
 final class SnapshotCalls {
     private final ClusterAdmin admin;
-    private final CallForwarder forwarding;
+    private final CallForwarder forwarder;
 
-    SnapshotCalls(ClusterAdmin admin, CallForwarder forwarding) {
+    SnapshotCalls(ClusterAdmin admin, CallForwarder forwarder) {
         this.admin = admin;
-        this.forwarding = forwarding;
+        this.forwarder = forwarder;
     }
 
     CreateSnapshotReply createSnapshot(CreateSnapshotRequest request, CallDeadline deadline) throws Exception {
         if (!request.getName().isEmpty()) {
-            return forwarding.by(
-                    request.getName(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::here);
+            return forwarder.callMember(
+                    request.getName(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::createLocalSnapshot);
         }
-        List<CompletableFuture<CreateSnapshotReply>> asked = new ArrayList<>();
-        for (Member member : admin.configuration().all()) {
-            asked.add(CompletableFuture.supplyAsync(
-                    () -> of(member, deadline), inContext("snapshot-of-" + member.name())));
+        List<CompletableFuture<CreateSnapshotReply>> futures = new ArrayList<>();
+        for (Member member : admin.configuration().allMembers()) {
+            futures.add(CompletableFuture.supplyAsync(
+                    () -> createMemberSnapshot(member, deadline), newThreadPerTaskExecutor("snapshot-of-" + member.name())));
         }
         CreateSnapshotReply.Builder reply = CreateSnapshotReply.newBuilder();
-        for (CompletableFuture<CreateSnapshotReply> each : asked) {
-            reply.addAllSnapshots(each.join().getSnapshotsList());
+        for (CompletableFuture<CreateSnapshotReply> future : futures) {
+            reply.addAllSnapshots(future.join().getSnapshotsList());
         }
         return reply.build();
     }
 
-    private CreateSnapshotReply of(Member member, CallDeadline deadline) {
+    private CreateSnapshotReply createMemberSnapshot(Member member, CallDeadline deadline) {
         CreateSnapshotRequest request =
                 CreateSnapshotRequest.newBuilder().setName(member.name()).build();
         try {
-            return forwarding.by(
-                    member.name(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::here);
+            return forwarder.callMember(
+                    member.name(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::createLocalSnapshot);
         } catch (Exception e) {
-            String problem = String.valueOf(Futures.cause(e).getMessage());
-            return reply(CreateSnapshotReply.Snapshot.newBuilder()
+            String problem = String.valueOf(Futures.unwrap(e).getMessage());
+            return toReply(CreateSnapshotReply.Snapshot.newBuilder()
                     .setName(member.name())
                     .setIndex(-1)
                     .setProblem(problem));
         }
     }
 
-    private CreateSnapshotReply here(CallDeadline deadline) throws Exception {
-        long begun = System.nanoTime();
-        long index = deadline.await(admin.snapshot(deadline.left()));
-        return reply(CreateSnapshotReply.Snapshot.newBuilder()
+    private CreateSnapshotReply createLocalSnapshot(CallDeadline deadline) throws Exception {
+        long startNanos = System.nanoTime();
+        long index = deadline.await(admin.takeSnapshot(deadline.remaining()));
+        return toReply(CreateSnapshotReply.Snapshot.newBuilder()
                 .setName(admin.self().name())
                 .setIndex(index)
-                .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun)));
+                .setMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)));
     }
 
-    private static CreateSnapshotReply reply(CreateSnapshotReply.Snapshot.Builder one) {
-        return CreateSnapshotReply.newBuilder().addSnapshots(one).build();
+    private static CreateSnapshotReply toReply(CreateSnapshotReply.Snapshot.Builder snapshot) {
+        return CreateSnapshotReply.newBuilder().addSnapshots(snapshot).build();
     }
 
     /**
      * Returns an executor that runs each task on a new thread, in the current gRPC context. A thread per member is used
      * because members are few and each call blocks.
      */
-    private static java.util.concurrent.Executor inContext(String name) {
+    private static java.util.concurrent.Executor newThreadPerTaskExecutor(String name) {
         Context context = Context.current();
         return task -> {
             Thread thread = new Thread(context.wrap(task), name);

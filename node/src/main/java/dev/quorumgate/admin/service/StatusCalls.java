@@ -27,61 +27,61 @@ final class StatusCalls {
         this.admin = admin;
     }
 
-    StatusReply status(CallDeadline deadline) {
-        CompletableFuture<Member> confirmed = admin.confirmedLeader(deadline.upTo(MemberPoll.TIME));
-        ClusterView view = MemberPoll.ask(admin, deadline);
+    StatusReply collectStatus(CallDeadline deadline) {
+        CompletableFuture<Member> confirmedLeader = admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT));
+        ClusterView view = MemberPoll.collectReports(admin, deadline);
         Optional<Member> leader =
-                confirmed.handle((found, failure) -> Optional.ofNullable(found)).join();
+                confirmedLeader.handle((member, failure) -> Optional.ofNullable(member)).join();
         StatusReply.Builder reply = StatusReply.newBuilder()
                 .setClusterId(admin.clusterId())
                 .setAnsweredBy(admin.self().name())
                 .setLeader(leader.map(Member::name).orElse(""))
                 .setTerm(view.term())
-                .setQuorum(QuorumMessages.message(view.safetyInService()));
-        view.pushesRefusedBecause(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
-        return reply.addAllMembers(view.rows(admin.report())).build();
+                .setQuorum(QuorumMessages.toProto(view.strictQuorumSafety()));
+        view.pushRejectionReason(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
+        return reply.addAllMembers(view.buildStatusRows(admin.localReport())).build();
     }
 
-    HealthReply health(CallDeadline deadline) throws Exception {
-        long begun = System.nanoTime();
-        long index = deadline.await(admin.mark(deadline.leftForAnother()));
-        long committed = millisSince(begun);
-        HealthReply.Builder reply = HealthReply.newBuilder().setIndex(index).setCommitMillis(committed);
-        Map<Member, CompletableFuture<HealthReply.Member>> members = admin.configuration().all().stream()
-                .collect(Collectors.toMap(member -> member, member -> reached(member, index, begun, deadline)));
+    HealthReply checkHealth(CallDeadline deadline) throws Exception {
+        long startNanos = System.nanoTime();
+        long index = deadline.await(admin.appendBarrier(deadline.remoteCallTimeout()));
+        long commitMillis = millisSince(startNanos);
+        HealthReply.Builder reply = HealthReply.newBuilder().setIndex(index).setCommitMillis(commitMillis);
+        Map<Member, CompletableFuture<HealthReply.Member>> members = admin.configuration().allMembers().stream()
+                .collect(Collectors.toMap(member -> member, member -> checkMemberHealth(member, index, startNanos, deadline)));
         members.entrySet().stream()
                 .sorted(Comparator.comparing(each -> each.getKey().id()))
                 .forEach(each -> reply.addMembers(each.getValue().join()));
         return reply.build();
     }
 
-    ListAlarmsReply alarms(CallDeadline deadline) {
-        ClusterView view = MemberPoll.ask(admin, deadline);
+    ListAlarmsReply listAlarms(CallDeadline deadline) {
+        ClusterView view = MemberPoll.collectReports(admin, deadline);
         ListAlarmsReply.Builder reply = ListAlarmsReply.newBuilder();
         view.reports()
                 .values()
                 .forEach(report -> reply.addAllAlarms(report.message().getAlarmsList()));
-        view.silent().keySet().forEach(id -> reply.addSilent(id.name()));
+        view.unreachable().keySet().forEach(id -> reply.addSilent(id.name()));
         return reply.build();
     }
 
-    private CompletableFuture<HealthReply.Member> reached(
-            Member member, long index, long begun, CallDeadline deadline) {
-        return admin.reportOf(member, index, deadline.left()).handle((report, failure) -> {
+    private CompletableFuture<HealthReply.Member> checkMemberHealth(
+            Member member, long index, long startNanos, CallDeadline deadline) {
+        return admin.fetchReport(member, index, deadline.remaining()).handle((report, failure) -> {
             HealthReply.Member.Builder row = HealthReply.Member.newBuilder()
                     .setName(member.name())
-                    .setMillis(millisSince(begun))
+                    .setMillis(millisSince(startNanos))
                     .setReached(report != null && report.appliedIndex() >= index);
             if (report == null) {
                 row.setProblem(
                         failure == null
                                 ? "does not respond"
-                                : String.valueOf(Futures.cause(failure).getMessage()));
+                                : String.valueOf(Futures.unwrap(failure).getMessage()));
             } else if (report.appliedIndex() < index) {
                 row.setProblem("has applied " + report.appliedIndex() + " of " + index);
             } else if (report.role() == RaftStatus.Role.LEADER
-                    && !report.configuration().has(admin.self().id())
-                    && admin.configuration().has(admin.self().id())) {
+                    && !report.configuration().hasMember(admin.self().id())
+                    && admin.configuration().hasMember(admin.self().id())) {
                 // The member's index belongs to a different Raft log. The TWO_LEADERS alarm takes several seconds to
                 // fire.
                 row.setReached(false)
@@ -93,9 +93,9 @@ final class StatusCalls {
                 // A restarting node keeps responding until it exits, but must not count as healthy yet.
                 row.setProblem(
                         alarms.isEmpty()
-                                ? report.pushesRefusedBecause()
-                                        .or(report::unreadyBecause)
-                                        .or(() -> missingVote(member))
+                                ? report.pushRejectionReason()
+                                        .or(report::notReadyReason)
+                                        .or(() -> describeNonVoterRisk(member))
                                         .orElse("")
                                 : alarms);
             }
@@ -103,17 +103,17 @@ final class StatusCalls {
         });
     }
 
-    private Optional<String> missingVote(Member member) {
+    private Optional<String> describeNonVoterRisk(Member member) {
         ClusterConfiguration members = admin.configuration();
         return !members.isVoter(member.id())
-                        && ClusterConfiguration.lacksVotes(
-                                members.voters().size(), members.all().size())
+                        && ClusterConfiguration.hasTooFewVoters(
+                                members.voters().size(), members.allMembers().size())
                 ? Optional.of("is a non-voter, so the cluster tolerates no failure; run: quorumgate member promote "
                         + member.name())
                 : Optional.empty();
     }
 
-    private static long millisSince(long begun) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+    private static long millisSince(long startNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 }

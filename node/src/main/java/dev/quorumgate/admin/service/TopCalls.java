@@ -17,29 +17,29 @@ import java.util.Comparator;
  * quorum.
  */
 final class TopCalls {
-    private static final int LIMIT = 10;
+    private static final int DEFAULT_LIMIT = 10;
     static final int LIMIT_MAX = 1000;
 
     private final ClusterAdmin admin;
     private final StateReader reader;
-    private final RefusedJobs refusals;
+    private final RefusedPushRanking refusals;
 
-    TopCalls(ClusterAdmin admin, StateReader reader, RefusedJobs refusals) {
+    TopCalls(ClusterAdmin admin, StateReader reader, RefusedPushRanking refusals) {
         this.admin = admin;
         this.reader = reader;
         this.refusals = refusals;
     }
 
-    private record Sized(Group group, GroupSize size) {}
+    private record SizedGroup(Group group, GroupSize size) {}
 
-    TopReply top(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
-        StateView view = reader.latest();
+    TopReply rankGroupsAndJobs(TopRequest request, CallDeadline deadline) throws ReadUnavailableException {
+        StateView view = reader.latestView();
         if (!view.isLoaded()) {
             throw new ReadUnavailableException("this node has not loaded its groups yet");
         }
-        int limit = request.getLimit() == 0 ? LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
-        TopK<Sized> largestGroups = new TopK<>(
-                Comparator.comparingLong((Sized each) -> -each.size.series()).thenComparing(each -> each.group.key()),
+        int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+        TopK<SizedGroup> largestGroups = new TopK<>(
+                Comparator.comparingLong((SizedGroup each) -> -each.size.series()).thenComparing(each -> each.group.key()),
                 limit);
         TopK<TopReply.Job> largestJobs = new TopK<>(
                 Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
@@ -52,7 +52,7 @@ final class TopCalls {
                 job.clear();
             }
             GroupSize size = GroupSize.of(group);
-            largestGroups.offer(new Sized(group, size));
+            largestGroups.offer(new SizedGroup(group, size));
             job.setJob(key.job())
                     .setGroups(job.getGroups() + 1)
                     .setSeries(job.getSeries() + size.series())
@@ -62,8 +62,8 @@ final class TopCalls {
             largestJobs.offer(job.build());
         }
         TopReply.Builder reply =
-                TopReply.newBuilder().setAnsweredBy(admin.self().name()).addAllJobsBySeries(largestJobs.sorted());
-        largestGroups.sorted().forEach(each -> reply.addGroupsBySeries(GroupCalls.summary(each.group, each.size)));
+                TopReply.newBuilder().setAnsweredBy(admin.self().name()).addAllJobsBySeries(largestJobs.toSortedList());
+        largestGroups.toSortedList().forEach(each -> reply.addGroupsBySeries(GroupCalls.toSummary(each.group, each.size)));
         refusals.addTo(reply, limit, deadline);
         return reply.build();
     }

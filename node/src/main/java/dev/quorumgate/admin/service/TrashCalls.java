@@ -28,53 +28,53 @@ final class TrashCalls {
     }
 
     ListDeletionsReply list(TrashFilter filter, CallDeadline deadline) throws Exception {
-        TrashQuery query = query(filter);
-        TrashQuery.Found found = DeletionService.findInTrash(deadline.await(reader.linearizable()), query);
+        TrashQuery query = parseQuery(filter);
+        TrashQuery.Result matches = DeletionService.findInTrash(deadline.await(reader.readLinearizable()), query);
         ListDeletionsReply.Builder reply = ListDeletionsReply.newBuilder()
-                .setGroups(found.groups().size())
-                .setSeries(found.series())
-                .setWarning(found.jumps().warning());
-        found.deletions().stream()
+                .setGroups(matches.groupKeys().size())
+                .setSeries(matches.seriesCount())
+                .setWarning(matches.spikeCheck().formatWarning());
+        matches.deletions().stream()
                 .limit(TrashQuery.LISTED_MAX)
                 .forEach(deletion -> reply.addDeletionsBuilder()
                         .setId(deletion.id())
                         .setTimeNanos(deletion.timeNanos())
                         .setGroups(deletion.groups().size())
-                        .addAllFirstGroup(GroupKeys.messages(deletion.groups().get(0))));
-        found.seriesDeletions().stream()
+                        .addAllFirstGroup(GroupKeys.toProto(deletion.groups().get(0))));
+        matches.seriesDeletions().stream()
                 .limit(TrashQuery.LISTED_MAX)
                 .forEach(deletion -> reply.addSeriesDeletionsBuilder()
                         .setId(deletion.id())
                         .setTimeNanos(deletion.timeNanos())
                         .setSeries(deletion.series())
-                        .addAllGroup(GroupKeys.messages(deletion.group()))
+                        .addAllGroup(GroupKeys.toProto(deletion.group()))
                         .addAllMetrics(deletion.metrics()));
         return reply.build();
     }
 
     RestoreGroupsReply restore(RestoreGroupsRequest request, CallDeadline deadline) throws Exception {
-        TrashQuery query = query(request.getFilter());
+        TrashQuery query = parseQuery(request.getFilter());
         if (query.selectsAll() && !request.getAll()) {
-            throw GrpcErrors.invalid(
+            throw GrpcErrors.invalidArgument(
                     "select groups with --deletion, --match, --since or --all; --dry-run lists the deletions");
         }
         TrashRestore restore = deadline.await(
-                deletions.restore(OperatorIdentity.client(), deadline.await(reader.linearizable()), query));
+                deletions.restore(OperatorIdentity.currentClient(), deadline.await(reader.readLinearizable()), query));
         Outcome.Restored result = restore.groups();
         return RestoreGroupsReply.newBuilder()
                 .setRestored(result.groups())
-                .setPushedAgain(restore.pushedAgain())
+                .setPushedAgain(restore.groupsSuperseded())
                 .setSkipped(result.skipped())
                 .setReason(result.reason())
                 .setSeriesRestored(restore.series())
-                .setSeriesPushedAgain(restore.seriesPushedAgain())
+                .setSeriesPushedAgain(restore.seriesSuperseded())
                 .setSeriesSkipped(restore.seriesSkipped())
                 .setWarning(restore.warning())
-                .setSeriesReason(restore.seriesReason())
+                .setSeriesReason(restore.seriesSkipReason())
                 .build();
     }
 
-    private static TrashQuery query(TrashFilter filter) throws InvalidParameterException {
+    private static TrashQuery parseQuery(TrashFilter filter) throws InvalidParameterException {
         return new TrashQuery(
                 SearchQuery.of(filter.getSearch()),
                 filter.hasDeletion() ? OptionalLong.of(filter.getDeletion()) : OptionalLong.empty(),

@@ -35,10 +35,10 @@ final class TzdataVersions {
 
     /** Returns the tzdata version used by the C library, and thus by cron, or an empty string if unknown. */
     static String systemVersion() {
-        return versionIn(Path.of(System.getenv().getOrDefault("TZDIR", "/usr/share/zoneinfo")));
+        return readVersion(Path.of(System.getenv().getOrDefault("TZDIR", "/usr/share/zoneinfo")));
     }
 
-    static String versionIn(Path directory) {
+    static String readVersion(Path directory) {
         try (BufferedReader lines = Files.newBufferedReader(directory.resolve("tzdata.zi"))) {
             Matcher header = HEADER.matcher(String.valueOf(lines.readLine()));
             return header.lookingAt() ? header.group(1) : "";
@@ -48,24 +48,24 @@ final class TzdataVersions {
     }
 
     /** Returns the time zones of the cron schedules in rules and pings, excluding fixed-offset zones such as UTC. */
-    static List<String> scheduleZones(StateView view) {
+    static List<String> collectScheduleZones(StateView view) {
         Set<String> zones = new TreeSet<>();
-        Consumer<Optional<ScheduleSpec>> collect = timing ->
-                timing.filter(ScheduleSpec::hasCron).map(ScheduleSpec::zone).ifPresent(zones::add);
-        view.rules().document().list().forEach(rule -> collect.accept(rule.timing()));
+        Consumer<Optional<ScheduleSpec>> addZone = schedule ->
+                schedule.filter(ScheduleSpec::hasCron).map(ScheduleSpec::zone).ifPresent(zones::add);
+        view.rules().document().list().forEach(rule -> addZone.accept(rule.schedule()));
         for (SortedTree<GroupingKey, Group> groups :
-                List.of(view.byKey(), view.history().gone().byKey())) {
+                List.of(view.byKey(), view.history().tombstones().byKey())) {
             groups.forEachEntry(
-                    (key, group) -> collect.accept(group.runs().settings().timing()));
+                    (key, group) -> addZone.accept(group.runs().settings().schedule()));
         }
         view.history()
-                .ledgers()
+                .runCounters()
                 .byJob()
-                .forEachEntry((job, ledger) -> collect.accept(ledger.settings().timing()));
-        return zones.stream().filter(zone -> !isFixed(zone)).toList();
+                .forEachEntry((job, counters) -> addZone.accept(counters.settings().schedule()));
+        return zones.stream().filter(zone -> !isFixedOffset(zone)).toList();
     }
 
-    private static boolean isFixed(String zone) {
+    private static boolean isFixedOffset(String zone) {
         try {
             return ZoneId.of(zone).getRules().isFixedOffset();
         } catch (DateTimeException e) {

@@ -23,9 +23,9 @@ public final class BootstrapRestore {
      * Restores the backup immediately if this is a single node, because no other member can already have formed the
      * cluster.
      */
-    public static void runIfAlone(NodeConfig config, DataDirectory directory) throws IOException {
-        if (config.cluster().join().isEmpty()
-                && config.cluster().initialMembers().all().size() == 1) {
+    public static void runIfSingleNode(NodeConfig config, DataDirectory directory) throws IOException {
+        if (config.cluster().joinAddresses().isEmpty()
+                && config.cluster().initialMembers().members().size() == 1) {
             run(config, directory);
         }
     }
@@ -33,29 +33,29 @@ public final class BootstrapRestore {
     /**
      * Deletes the temporary files of an interrupted restore. Throws instead if the node would then start without data.
      */
-    public static void clearInterrupted(NodeConfig config, DataDirectory directory) throws IOException {
-        Path rest = DataLayout.restoring(directory.path());
-        if (Files.exists(rest)
+    public static void cleanUpInterruptedRestore(NodeConfig config, DataDirectory directory) throws IOException {
+        Path leftovers = DataLayout.restoreWorkDirectory(directory.path());
+        if (Files.exists(leftovers)
                 && config.restoreFrom().isEmpty()
-                && config.cluster().join().isEmpty()
+                && config.cluster().joinAddresses().isEmpty()
                 && !hasData(directory)) {
             throw new IOException("a restore to data directory '" + directory.path()
-                    + "' was interrupted; repeat it, or delete '" + rest + "' to start without data");
+                    + "' was interrupted; repeat it, or delete '" + leftovers + "' to start without data");
         }
-        WorkingCopy.delete(rest);
+        WorkingCopy.deleteRecursively(leftovers);
     }
 
     private static boolean hasData(DataDirectory directory) throws IOException {
-        return directory.identity().filter(DataDirectory.Identity::hasCluster).isPresent();
+        return directory.readIdentity().filter(DataDirectory.Identity::hasCluster).isPresent();
     }
 
     /** Checks that the path is a backup file, and otherwise throws with a message for the operator. */
-    public static void requireBackup(Path file) throws IOException {
+    public static void requireBackupFile(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !BackupReader.isBackup(file)) {
-            String fault = Files.isDirectory(file)
+            String problem = Files.isDirectory(file)
                     ? "is a directory"
                     : Files.exists(file) ? "is not a backup" : "does not exist";
-            throw new IOException("--backup.restore-from: '" + file + "' " + fault
+            throw new IOException("--backup.restore-from: '" + file + "' " + problem
                     + "; specify one backup file, or remove the flag to start without data");
         }
     }
@@ -67,16 +67,16 @@ public final class BootstrapRestore {
         }
         Path file = config.restoreFrom().get();
         NodeConfig.Cluster cluster = config.cluster();
-        requireBackup(file);
+        requireBackupFile(file);
         try {
-            BackupRestorer restore = cluster.isAlone()
-                    ? BackupRestorer.alone(file, directory.path(), cluster.self())
-                    : BackupRestorer.among(
+            BackupRestorer restorer = cluster.isStandalone()
+                    ? BackupRestorer.forStandaloneNode(file, directory.path(), cluster.self())
+                    : BackupRestorer.forClusterMember(
                             file, directory.path(), cluster.self().name(), cluster.initialMembers());
-            restore.runIn(directory);
+            restorer.restoreInto(directory);
             logger.atInfo()
                     .addKeyValue("file", file)
-                    .addKeyValue("taken", restore.facts().manifest().taken())
+                    .addKeyValue("taken", restorer.backupMetadata().manifest().takenAt())
                     .log("restored a backup");
         } catch (IOException e) {
             throw new IOException(

@@ -41,37 +41,37 @@ public final class ClusterBootstrap {
     private static final Duration FOREIGN_REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeConfig.Cluster flags;
-    private final NodeIdentity own;
+    private final NodeIdentity nodeIdentity;
     private final PeerClient client;
     private final BootstrapHandshake handshake;
-    private final JoinLoop joining;
+    private final JoinLoop joinLoop;
 
     public ClusterBootstrap(
             NodeConfig.Cluster flags,
-            NodeIdentity own,
+            NodeIdentity nodeIdentity,
             PeerClient client,
             BootstrapHandshake handshake,
-            JoinLoop.Software software) {
+            JoinLoop.VersionInfo software) {
         this.flags = flags;
-        this.own = own;
+        this.nodeIdentity = nodeIdentity;
         this.client = client;
         this.handshake = handshake;
-        this.joining = new JoinLoop(flags.join(), self(), software, own, client);
+        this.joinLoop = new JoinLoop(flags.joinAddresses(), self(), software, nodeIdentity, client);
     }
 
     /** Returns the local member, with its advertised addresses. */
     public Member self() {
         return new Member(
-                own.get().id(), flags.self().raftAddress(), flags.self().adminAddress());
+                nodeIdentity.get().id(), flags.self().raftAddress(), flags.self().adminAddress());
     }
 
     /** Returns the cluster's initial members, or empty if this node joined later or its flags do not list them. */
-    public Optional<InitialMembers> founders() {
-        return isFounder() && flags.join().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
+    public Optional<InitialMembers> initialMembers() {
+        return isInitialMember() && flags.joinAddresses().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
     }
 
     public RaftSettings.JoinState joinState() {
-        DataDirectory.Identity identity = own.get();
+        DataDirectory.Identity identity = nodeIdentity.get();
         if (!identity.isJoining()) {
             return RaftSettings.JoinState.MEMBER;
         }
@@ -82,9 +82,9 @@ public final class ClusterBootstrap {
      * Returns whether this node bootstrapped an empty single-node cluster. A restored node does not count, because it
      * has data and continues without the old members.
      */
-    public boolean beganEmpty() {
-        return own.get().origin() == DataDirectory.Identity.Origin.FOUNDED
-                && own.get().beganAlone();
+    public boolean wasBootstrappedEmpty() {
+        return nodeIdentity.get().origin() == DataDirectory.Identity.Origin.FOUNDED
+                && nodeIdentity.get().wasCreatedAsSingleNode();
     }
 
     /**
@@ -93,16 +93,16 @@ public final class ClusterBootstrap {
      * the meantime.
      */
     public void awaitForeignMembership(
-            ForeignMembership foreignMembership, FlagDisplayValues shown, Consumer<String> progress)
+            ForeignMembership foreignMembership, FlagDisplayValues flagValues, Consumer<String> progress)
             throws IOException, InterruptedException {
         boolean isKnownToOthers =
-                !shown.all().getOrDefault("cluster.advertise-address", "").isEmpty()
+                !flagValues.valuesByName().getOrDefault("cluster.advertise-address", "").isEmpty()
                         || !Member.isLoopback(flags.self().host());
-        if (beganEmpty()
+        if (wasBootstrappedEmpty()
                 && isKnownToOthers
-                && !RaftDirectory.of(own.directory(), own.clusterId()).showsUse()) {
+                && !RaftDirectory.of(nodeIdentity.directory(), nodeIdentity.clusterId()).hasBeenUsed()) {
             progress.accept("bootstrap is waiting for members that may already know this node");
-            foreignMembership.await(FOREIGN_REQUEST_TIMEOUT);
+            foreignMembership.awaitFirstRequest(FOREIGN_REQUEST_TIMEOUT);
         }
     }
 
@@ -111,20 +111,20 @@ public final class ClusterBootstrap {
      *
      * @throws RestartBootstrapException if this node must join the existing cluster, or restore its backup
      */
-    public void searchCluster(boolean hasBackup, Consumer<String> progress)
+    public void discoverCluster(boolean hasBackup, Consumer<String> progress)
             throws RestartBootstrapException, InterruptedException {
-        if (own.get().founded() || founders().isEmpty() || !(flags.autoJoins() || hasBackup)) {
+        if (nodeIdentity.get().hasParticipated() || initialMembers().isEmpty() || !(flags.autoJoins() || hasBackup)) {
             return;
         }
-        boolean isEmpty = !own.get().hasCluster();
-        boolean mustRestore = handshake.mustRestore();
-        boolean exists =
-                new ClusterDiscovery(flags.initialMembers(), handshake, client).findsCluster(!mustRestore, progress);
-        if (exists && isEmpty && flags.autoJoins()) {
+        boolean isEmpty = !nodeIdentity.get().hasCluster();
+        boolean mustRestore = handshake.isRestorePending();
+        boolean clusterExists =
+                new ClusterDiscovery(flags.initialMembers(), handshake, client).detectExistingCluster(!mustRestore, progress);
+        if (clusterExists && isEmpty && flags.autoJoins()) {
             throw new RestartBootstrapException(
-                    flags.initialMembers().except(flags.self().name()));
+                    flags.initialMembers().membersExcept(flags.self().name()));
         }
-        if (!exists && mustRestore) {
+        if (!clusterExists && mustRestore) {
             throw new RestartBootstrapException(List.of());
         }
     }
@@ -133,11 +133,11 @@ public final class ClusterBootstrap {
      * Returns a fault handler that records this node's removal in the data directory, and delegates every fault to
      * {@code faults}.
      */
-    public NodeFaults markingRemoval(NodeFaults faults) {
+    public NodeFaults withRemovalRecording(NodeFaults faults) {
         return (fault, detail) -> {
             if (fault == NodeFaults.Fault.REMOVED) {
                 try {
-                    own.become(identity -> identity.removed(detail));
+                    nodeIdentity.update(identity -> identity.asRemovedMember(detail));
                 } catch (IOException e) {
                     logger.error("cannot record in the data directory that this member was removed", e);
                 }
@@ -149,77 +149,77 @@ public final class ClusterBootstrap {
     /**
      * Waits until this node may participate in its cluster, and starts Raft.
      *
-     * @param start starts Raft once the cluster ID is known
+     * @param starter starts Raft once the cluster ID is known
      * @param progress receives a description of what the node is waiting for
      * @throws IOException if the node must not participate; the message gives the reason and the remedy
      */
-    public void begin(RaftNode node, Start start, Consumer<String> progress) throws IOException, InterruptedException {
-        if (own.get().isJoining()) {
-            joining.awaitCluster(progress);
-            startRaft(start);
-            joining.awaitAdmission(node::isMember, progress);
-            logger.info("this node is now a member of cluster {}", own.clusterId());
+    public void bootstrapOrJoin(RaftNode node, RaftStarter starter, Consumer<String> progress) throws IOException, InterruptedException {
+        if (nodeIdentity.get().isJoining()) {
+            joinLoop.awaitClusterId(progress);
+            startRaft(starter);
+            joinLoop.awaitMembership(node::isMember, progress);
+            logger.info("this node is now a member of cluster {}", nodeIdentity.clusterId());
             return;
         }
-        if (!flags.join().isEmpty()) {
+        if (!flags.joinAddresses().isEmpty()) {
             if (!flags.autoJoins()) {
-                logger.info("--cluster.join has no effect: the data directory belongs to cluster {}", own.clusterId());
+                logger.info("--cluster.join has no effect: the data directory belongs to cluster {}", nodeIdentity.clusterId());
             }
-            if (beganAlone()) {
+            if (wasBootstrappedAlone()) {
                 // The node may have bootstrapped its own cluster although it was meant to join another.
-                joining.refuseIfForeign();
+                joinLoop.requireSameCluster();
             }
         }
         ClusterConfiguration members =
-                StoredConfiguration.read(own.directory(), own.clusterId()).orElse(ClusterConfiguration.NONE);
-        Optional<InitialMembers> founders = founders().or(() -> foundersIn(members));
-        if (founders.isEmpty()) {
-            startRaft(start);
+                StoredConfiguration.read(nodeIdentity.directory(), nodeIdentity.clusterId()).orElse(ClusterConfiguration.NONE);
+        Optional<InitialMembers> initialMembers = initialMembers().or(() -> findInitialMembers(members));
+        if (initialMembers.isEmpty()) {
+            startRaft(starter);
             LogFormatBarrier.await(node, client, false);
             return;
         }
-        InitialBootstrap firstStart = new InitialBootstrap(founders.get(), handshake, client);
-        boolean isReturning = own.get().founded();
-        if (isReturning) {
-            firstStart.requireKnown(name -> isFounder(name, members));
+        InitialBootstrap initialBootstrap = new InitialBootstrap(initialMembers.get(), handshake, client);
+        boolean isRejoining = nodeIdentity.get().hasParticipated();
+        if (isRejoining) {
+            initialBootstrap.verifyDirectoryWithPeers(name -> isInitialMember(name, members));
         } else {
-            firstStart.await(progress);
+            initialBootstrap.awaitCompletion(progress);
         }
-        startRaft(start);
-        keepGreeting(firstStart, node);
-        LogFormatBarrier.await(node, client, !isReturning);
+        startRaft(starter);
+        startHandshakeThread(initialBootstrap, node);
+        LogFormatBarrier.await(node, client, !isRejoining);
     }
 
     /**
      * Derives the initial members from the stored Raft configuration, because with {@code --cluster.join} the flags do
      * not list them.
      */
-    private Optional<InitialMembers> foundersIn(ClusterConfiguration members) {
-        if (!isFounder() || !own.get().founded()) {
+    private Optional<InitialMembers> findInitialMembers(ClusterConfiguration members) {
+        if (!isInitialMember() || !nodeIdentity.get().hasParticipated()) {
             return Optional.empty();
         }
-        String list = members.all().stream()
+        String memberList = members.allMembers().stream()
                 .filter(member -> member.id().suffix().isEmpty())
                 .map(Member::toString)
                 .collect(Collectors.joining(","));
-        return MemberListParser.parse(list, problem -> {});
+        return MemberListParser.parse(memberList, problem -> {});
     }
 
     /** Returns whether this node is an initial member of its cluster and still has its original Raft ID. */
-    private boolean isFounder() {
-        DataDirectory.Identity identity = own.get();
+    private boolean isInitialMember() {
+        DataDirectory.Identity identity = nodeIdentity.get();
         return identity.origin() != DataDirectory.Identity.Origin.JOINED
                 && identity.id().suffix().isEmpty();
     }
 
-    private boolean beganAlone() {
-        DataDirectory.Identity identity = own.get();
+    private boolean wasBootstrappedAlone() {
+        DataDirectory.Identity identity = nodeIdentity.get();
         return identity.origin() != DataDirectory.Identity.Origin.JOINED
                 && identity.initialMembers().isEmpty();
     }
 
     /** Starts the Raft server for the given cluster ID. */
-    public interface Start {
+    public interface RaftStarter {
         void start(UUID clusterId) throws IOException;
     }
 
@@ -227,30 +227,30 @@ public final class ClusterBootstrap {
      * Starts Raft. On first use, persists the term and vote, and then marks the data directory as used, before Ratis
      * starts.
      */
-    private void startRaft(Start start) throws IOException {
-        if (!own.get().isUsed()) {
-            RaftDirectory.of(own.directory(), own.clusterId()).prepare();
-            own.become(DataDirectory.Identity::used);
+    private void startRaft(RaftStarter starter) throws IOException {
+        if (!nodeIdentity.get().hasRaftMetadata()) {
+            RaftDirectory.of(nodeIdentity.directory(), nodeIdentity.clusterId()).prepareForFirstStartup();
+            nodeIdentity.update(DataDirectory.Identity::withRaftMetadata);
         }
-        start.start(UUID.fromString(own.clusterId()));
+        starter.start(UUID.fromString(nodeIdentity.clusterId()));
     }
 
-    private static void keepGreeting(InitialBootstrap firstStart, RaftNode node) {
-        Thread greeting = new Thread(
+    private static void startHandshakeThread(InitialBootstrap initialBootstrap, RaftNode node) {
+        Thread thread = new Thread(
                 () -> {
                     try {
-                        firstStart.greetTheRest(name -> isFounder(name, node.configuration()), logger::warn);
+                        initialBootstrap.completeHandshakes(name -> isInitialMember(name, node.configuration()), logger::warn);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 },
                 "greeting");
-        greeting.setDaemon(true);
-        greeting.start();
+        thread.setDaemon(true);
+        thread.start();
     }
 
-    private static boolean isFounder(String name, ClusterConfiguration members) {
+    private static boolean isInitialMember(String name, ClusterConfiguration members) {
         return members.index() < 0
-                || members.all().stream().anyMatch(member -> member.id().equals(NodeId.of(name)));
+                || members.allMembers().stream().anyMatch(member -> member.id().equals(NodeId.of(name)));
     }
 }

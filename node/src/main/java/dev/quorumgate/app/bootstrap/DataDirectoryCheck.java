@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectoryCheck {
     private static final Logger logger = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
-    private static final String ALONE = "";
+    private static final String NO_MEMBER_LIST = "";
 
     private DataDirectoryCheck() {}
 
@@ -34,101 +34,101 @@ public final class DataDirectoryCheck {
      * @throws IOException if the directory belongs to another node, which the message names
      * @throws MemberRemovedException if the node was removed from its cluster
      */
-    public static DataDirectory.Identity of(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
+    public static DataDirectory.Identity loadOrCreateIdentity(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
         DataDirectory.Identity identity = dryRun(directory, flags);
-        if (!directory.identity().equals(Optional.of(identity))) {
-            directory.mark(identity);
+        if (!directory.readIdentity().equals(Optional.of(identity))) {
+            directory.writeIdentity(identity);
         }
         return identity;
     }
 
-    /** Validates and returns the data directory's identity like {@link #of}, but writes nothing. */
+    /** Validates and returns the data directory's identity like {@link #loadOrCreateIdentity}, but writes nothing. */
     public static DataDirectory.Identity dryRun(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
-        Optional<DataDirectory.Identity> known = directory.identity();
-        if (known.isPresent() && known.get().state() == DataDirectory.Identity.State.REMOVED) {
+        Optional<DataDirectory.Identity> stored = directory.readIdentity();
+        if (stored.isPresent() && stored.get().state() == DataDirectory.Identity.State.REMOVED) {
             throw new MemberRemovedException(
-                    known.get().removedBecause().orElse("this node was removed from its cluster"));
+                    stored.get().removalReason().orElse("this node was removed from its cluster"));
         }
-        if (known.isEmpty() || isUnused(known.get(), flags)) {
+        if (stored.isEmpty() || isFromAbandonedStartup(stored.get(), flags)) {
             // Keep the directory's incarnation ID, because other members may know it from an abandoned bootstrap.
-            String incarnation = known.map(DataDirectory.Identity::incarnation)
+            String incarnation = stored.map(DataDirectory.Identity::incarnation)
                     .orElseGet(() -> UUID.randomUUID().toString());
-            return fresh(flags, incarnation);
+            return createIdentity(flags, incarnation);
         }
-        check(directory, known.get(), flags);
-        requireVoteAndLog(directory, known.get());
-        return moved(directory, known.get(), flags);
+        requireMatchingFlags(directory, stored.get(), flags);
+        requireVoteAndLog(directory, stored.get());
+        return applyAddressChange(directory, stored.get(), flags);
     }
 
     /**
      * Returns whether the identity is left over from an abandoned first startup with different flags. Never true for a
      * restored directory, which has data.
      */
-    private static boolean isUnused(DataDirectory.Identity known, NodeConfig.Cluster flags) {
-        if (known.origin() == DataDirectory.Identity.Origin.JOINED) {
-            return known.clusterId().isEmpty()
-                    && (flags.join().isEmpty()
-                            || !known.node().equals(flags.self().name()));
+    private static boolean isFromAbandonedStartup(DataDirectory.Identity stored, NodeConfig.Cluster flags) {
+        if (stored.origin() == DataDirectory.Identity.Origin.JOINED) {
+            return stored.clusterId().isEmpty()
+                    && (flags.joinAddresses().isEmpty()
+                            || !stored.node().equals(flags.self().name()));
         }
-        return !known.founded()
-                && known.origin() == DataDirectory.Identity.Origin.FOUNDED
-                && (!known.node().equals(flags.self().name())
-                        || !known.initialMembers().equals(listed(flags)));
+        return !stored.hasParticipated()
+                && stored.origin() == DataDirectory.Identity.Origin.FOUNDED
+                && (!stored.node().equals(flags.self().name())
+                        || !stored.initialMembers().equals(canonicalMemberList(flags)));
     }
 
-    private static DataDirectory.Identity fresh(NodeConfig.Cluster flags, String incarnation) {
-        if (!flags.join().isEmpty()) {
+    private static DataDirectory.Identity createIdentity(NodeConfig.Cluster flags, String incarnation) {
+        if (!flags.joinAddresses().isEmpty()) {
             String name = flags.self().name();
-            return DataDirectory.Identity.joining(name, incarnation, freshId(flags), announced(flags));
+            return DataDirectory.Identity.forJoin(name, incarnation, newNodeId(flags), advertisedAddresses(flags));
         }
         // The ID derived from the member list is only for the handshake, after which the members derive the final
         // cluster ID.
-        String clusterId = flags.isAlone() ? UUID.randomUUID().toString() : BootstrapIds.ofList(listed(flags));
-        DataDirectory.Identity fresh =
-                DataDirectory.Identity.fresh(flags.self().name(), clusterId, incarnation, listed(flags));
-        return flags.isAlone() ? fresh.founding() : fresh;
+        String clusterId = flags.isStandalone() ? UUID.randomUUID().toString() : BootstrapIds.deriveHandshakeId(canonicalMemberList(flags));
+        DataDirectory.Identity identity =
+                DataDirectory.Identity.forBootstrap(flags.self().name(), clusterId, incarnation, canonicalMemberList(flags));
+        return flags.isStandalone() ? identity.asActiveMember() : identity;
     }
 
-    private static void check(DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags)
+    private static void requireMatchingFlags(DataDirectory directory, DataDirectory.Identity stored, NodeConfig.Cluster flags)
             throws IOException {
-        String owner = "data directory '" + directory.path() + "' belongs to node '" + known.node() + "' ";
-        boolean isFounder = known.id().suffix().isEmpty();
-        boolean beganAlone = known.initialMembers().equals(ALONE);
+        String messagePrefix = "data directory '" + directory.path() + "' belongs to node '" + stored.node() + "' ";
+        boolean isInitialMember = stored.id().suffix().isEmpty();
+        boolean bootstrappedAlone = stored.initialMembers().equals(NO_MEMBER_LIST);
         // Check the member list before the node name, which is derived from the list.
-        if (isFounder && beganAlone && flags.join().isEmpty() && !flags.isAlone()) {
-            throw new IOException(owner + "of a single-node cluster, not of '" + listed(flags)
+        if (isInitialMember && bootstrappedAlone && flags.joinAddresses().isEmpty() && !flags.isStandalone()) {
+            throw new IOException(messagePrefix + "of a single-node cluster, not of '" + canonicalMemberList(flags)
                     + "'; start it without --cluster.initial-members, or give it another --storage.path"
-                    + adviceToEmpty(directory, known) + lastStart(directory));
+                    + adviseEmptyingDirectory(directory, stored) + describeLastStartup(directory));
         }
-        if (!known.node().equals(flags.self().name())) {
-            throw new IOException(owner + "but this node was started as '"
-                    + flags.self().name() + "'; start it with --cluster.node-id=" + known.node()
+        if (!stored.node().equals(flags.self().name())) {
+            throw new IOException(messagePrefix + "but this node was started as '"
+                    + flags.self().name() + "'; start it with --cluster.node-id=" + stored.node()
                     + ", or give it its own --storage.path"
-                    + adviceToEmpty(directory, known)
-                    + lastStart(directory));
+                    + adviseEmptyingDirectory(directory, stored)
+                    + describeLastStartup(directory));
         }
-        if (known.isJoining() && flags.join().isEmpty()) {
-            throw new IOException(owner + "which is waiting to be added to cluster " + known.clusterId()
-                    + "; start it with --cluster.join, or give it an empty --storage.path" + lastStart(directory));
+        if (stored.isJoining() && flags.joinAddresses().isEmpty()) {
+            throw new IOException(messagePrefix + "which is waiting to be added to cluster " + stored.clusterId()
+                    + "; start it with --cluster.join, or give it an empty --storage.path" + describeLastStartup(directory));
         }
-        if (!flags.join().isEmpty() || !isFounder) {
+        if (!flags.joinAddresses().isEmpty() || !isInitialMember) {
             return; // the Raft log defines the membership
         }
-        if (!beganAlone && flags.isAlone()) {
-            throw new IOException(owner + "of a cluster; start it with --cluster.initial-members="
-                    + known.initialMembers() + lastStart(directory));
+        if (!bootstrappedAlone && flags.isStandalone()) {
+            throw new IOException(messagePrefix + "of a cluster; start it with --cluster.initial-members="
+                    + stored.initialMembers() + describeLastStartup(directory));
         }
-        if (!known.initialMembers().equals(listed(flags))) {
-            if (!known.founded()) {
-                throw new IOException(owner
+        if (!stored.initialMembers().equals(canonicalMemberList(flags))) {
+            if (!stored.hasParticipated()) {
+                throw new IOException(messagePrefix
                         + "and was restored from a backup for a specific member list; start it with --cluster.initial-members="
-                        + known.initialMembers()
+                        + stored.initialMembers()
                         + ", or restore the backup into another directory with different --members");
             }
             logger.warn(
                     "--cluster.initial-members differs from the members that the cluster started with ({});"
                             + " the membership stored in the data directory is used instead",
-                    known.initialMembers());
+                    stored.initialMembers());
         }
     }
 
@@ -136,39 +136,39 @@ public final class DataDirectoryCheck {
      * Returns advice to empty the data directory, but only for a single node. A cluster member's directory may hold the
      * last copy of a push.
      */
-    private static String adviceToEmpty(DataDirectory directory, DataDirectory.Identity known) throws IOException {
-        boolean isSingleNode = known.beganAlone()
-                && StoredConfiguration.read(directory.path(), known.clusterId())
-                        .map(members -> members.all().size() == 1)
-                        .orElse(!known.isUsed());
+    private static String adviseEmptyingDirectory(DataDirectory directory, DataDirectory.Identity stored) throws IOException {
+        boolean isSingleNode = stored.wasCreatedAsSingleNode()
+                && StoredConfiguration.read(directory.path(), stored.clusterId())
+                        .map(members -> members.allMembers().size() == 1)
+                        .orElse(!stored.hasRaftMetadata());
         return isSingleNode ? ", or empty the directory if you do not need its data" : "";
     }
 
-    private static String lastStart(DataDirectory directory) throws IOException {
-        ServeCommandLine last = directory.lastStart();
-        return last.flags().isEmpty() ? "" : ". It was last started by: " + last;
+    private static String describeLastStartup(DataDirectory directory) throws IOException {
+        ServeCommandLine commandLine = directory.readLastCommandLine();
+        return commandLine.flags().isEmpty() ? "" : ". It was last started by: " + commandLine;
     }
 
     /**
      * Checks that a used data directory still has its Raft vote and log. Ratis would recreate missing files, and the
      * node could then vote twice or start without its data.
      */
-    private static void requireVoteAndLog(DataDirectory directory, DataDirectory.Identity known) throws IOException {
-        RaftDirectory raft = RaftDirectory.of(directory.path(), known.clusterId());
-        if (!known.isUsed() && !(known.founded() && raft.showsUse())) {
+    private static void requireVoteAndLog(DataDirectory directory, DataDirectory.Identity stored) throws IOException {
+        RaftDirectory raft = RaftDirectory.of(directory.path(), stored.clusterId());
+        if (!stored.hasRaftMetadata() && !(stored.hasParticipated() && raft.hasBeenUsed())) {
             return;
         }
-        Optional<String> missing = raft.missing(known.isUsed());
+        Optional<String> missing = raft.describeMissingFiles(stored.hasRaftMetadata());
         if (missing.isPresent()) {
-            String replacing = "replace this member: " + RejoinInstructions.steps(known.node());
-            throw new IOException("data directory '" + directory.path() + "' of node '" + known.node()
+            String replaceAdvice = "replace this member: " + RejoinInstructions.format(stored.node());
+            throw new IOException("data directory '" + directory.path() + "' of node '" + stored.node()
                     + "' has been used before, but lacks " + missing.get()
                     + ". If it was moved away, put it back. If it is lost"
-                    + (known.beganAlone()
-                            ? " and the cluster has other members, " + replacing
+                    + (stored.wasCreatedAsSingleNode()
+                            ? " and the cluster has other members, " + replaceAdvice
                                     + ". If this was the only node, restore a backup to an empty directory (quorumgate backup restore),"
                                     + " or start without data in an empty --storage.path"
-                            : ", " + replacing));
+                            : ", " + replaceAdvice));
         }
     }
 
@@ -176,41 +176,41 @@ public final class DataDirectoryCheck {
      * Returns the identity to use, with a new Raft ID if the node's addresses have changed, because Raft binds an ID to
      * its address permanently.
      */
-    private static DataDirectory.Identity moved(
-            DataDirectory directory, DataDirectory.Identity known, NodeConfig.Cluster flags) throws IOException {
-        Optional<ClusterConfiguration> members = StoredConfiguration.read(directory.path(), known.clusterId());
-        Optional<Member> before = members.flatMap(all -> all.all().stream()
-                .filter(member -> member.id().equals(known.id()))
+    private static DataDirectory.Identity applyAddressChange(
+            DataDirectory directory, DataDirectory.Identity stored, NodeConfig.Cluster flags) throws IOException {
+        Optional<ClusterConfiguration> members = StoredConfiguration.read(directory.path(), stored.clusterId());
+        Optional<Member> previous = members.flatMap(configuration -> configuration.allMembers().stream()
+                .filter(member -> member.id().equals(stored.id()))
                 .findFirst());
-        Member now =
-                new Member(known.id(), flags.self().raftAddress(), flags.self().adminAddress());
-        if (before.isEmpty()
-                && known.announced().filter(at -> !at.equals(announced(flags))).isPresent()) {
-            return known.waitingElsewhere(freshId(flags), announced(flags));
+        Member current =
+                new Member(stored.id(), flags.self().raftAddress(), flags.self().adminAddress());
+        if (previous.isEmpty()
+                && stored.announcedAddress().filter(addresses -> !addresses.equals(advertisedAddresses(flags))).isPresent()) {
+            return stored.withJoinAddress(newNodeId(flags), advertisedAddresses(flags));
         }
-        if (before.isEmpty() || before.get().equals(now) || members.get().all().size() == 1) {
-            return known;
+        if (previous.isEmpty() || previous.get().equals(current) || members.get().allMembers().size() == 1) {
+            return stored;
         }
-        if (flags.join().isEmpty()) {
-            throw new IOException("the other members know node '" + known.node() + "' at "
-                    + before.get()
-                    + ", but it was started at " + now + "; start it at its previous address, or move it:"
+        if (flags.joinAddresses().isEmpty()) {
+            throw new IOException("the other members know node '" + stored.node() + "' at "
+                    + previous.get()
+                    + ", but it was started at " + current + "; start it at its previous address, or move it:"
                     + " add --cluster.join=HOST:ADMINPORT of another member to its flags, then run: quorumgate member replace "
-                    + known.node() + " " + now.brief());
+                    + stored.node() + " " + current.toShortString());
         }
-        logger.info("this node is moving from {} to {}", before.get(), now);
-        return known.moving(freshId(flags), announced(flags));
+        logger.info("this node is moving from {} to {}", previous.get(), current);
+        return stored.withAddressChange(newNodeId(flags), advertisedAddresses(flags));
     }
 
-    private static NodeId freshId(NodeConfig.Cluster flags) {
+    private static NodeId newNodeId(NodeConfig.Cluster flags) {
         return NodeId.random(flags.self().name(), new SecureRandom());
     }
 
-    private static String announced(NodeConfig.Cluster flags) {
+    private static String advertisedAddresses(NodeConfig.Cluster flags) {
         return flags.self().raftAddress() + " " + flags.self().adminAddress();
     }
 
-    private static String listed(NodeConfig.Cluster flags) {
-        return flags.isAlone() ? ALONE : flags.initialMembers().canonical();
+    private static String canonicalMemberList(NodeConfig.Cluster flags) {
+        return flags.isStandalone() ? NO_MEMBER_LIST : flags.initialMembers().toCanonicalString();
     }
 }

@@ -24,19 +24,19 @@ public final class InitialCatchUp {
     private InitialCatchUp() {}
 
     /** Retries a linearizable read until it succeeds, and passes the reason for each failure to the callback. */
-    public static void await(RaftNode node, Consumer<String> unready) throws InterruptedException {
+    public static void await(RaftNode node, Consumer<String> onNotReady) throws InterruptedException {
         while (true) {
             try {
-                StateView groups = node.linearizable().get();
+                StateView view = node.readLinearizable().get();
                 logger.atInfo()
-                        .addKeyValue("index", groups.position().appliedIndex())
-                        .addKeyValue("groups", groups.byKey().size())
-                        .addKeyValue("series", groups.seriesCount())
+                        .addKeyValue("index", view.position().appliedIndex())
+                        .addKeyValue("groups", view.byKey().size())
+                        .addKeyValue("series", view.seriesCount())
                         .log("caught up with the log");
                 return;
             } catch (ExecutionException e) {
-                String reason = "not ready yet: " + Futures.root(e).getMessage() + closedPorts(node);
-                unready.accept(reason);
+                String reason = "not ready yet: " + Futures.rootCause(e).getMessage() + describeUnreachablePorts(node);
+                onNotReady.accept(reason);
                 logger.warn(reason);
             }
         }
@@ -46,18 +46,18 @@ public final class InitialCatchUp {
      * Describes the other voters' unreachable ports. Probes both the Raft and admin ports, because a firewall may allow
      * only one.
      */
-    private static String closedPorts(RaftNode node) {
+    private static String describeUnreachablePorts(RaftNode node) {
         List<CompletableFuture<String>> problems = node.configuration().voters().stream()
                 .filter(voter -> !voter.id().equals(node.id()))
                 .flatMap(voter ->
-                        Stream.of(voter.raftAddress(), voter.adminAddress()).map(address -> problem(voter, address)))
+                        Stream.of(voter.raftAddress(), voter.adminAddress()).map(address -> probePort(voter, address)))
                 .toList();
         return problems.stream().map(CompletableFuture::join).collect(Collectors.joining());
     }
 
-    private static CompletableFuture<String> problem(Member voter, String address) {
-        return PortCheck.problem(address, CONNECT_TIMEOUT)
-                .thenApply(problem -> problem.map(text -> "; " + voter.name() + " at " + address + ": " + text)
+    private static CompletableFuture<String> probePort(Member voter, String address) {
+        return PortCheck.findConnectError(address, CONNECT_TIMEOUT)
+                .thenApply(problem -> problem.map(reason -> "; " + voter.name() + " at " + address + ": " + reason)
                         .orElse(""));
     }
 }

@@ -19,37 +19,37 @@ final class LogFormatBarrier {
      */
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-    private static final long PAUSE_MILLIS = 50;
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final long POLL_MILLIS = 50;
 
     private LogFormatBarrier() {}
 
     /**
      * Waits until the node has applied the newest log format, unless a member runs an older version or is down.
      *
-     * @param haveJustMet true if all members have just completed the bootstrap handshake. They send no status report
+     * @param justBootstrapped true if all members have just completed the bootstrap handshake. They send no status report
      *     until they know the cluster ID, so a failed request does not end the wait
      */
-    static void await(RaftNode node, PeerClient client, boolean haveJustMet) throws InterruptedException {
-        if (isRecorded(node)) {
+    static void await(RaftNode node, PeerClient client, boolean justBootstrapped) throws InterruptedException {
+        if (isNewestFormatRecorded(node)) {
             return;
         }
-        List<CompletableFuture<Boolean>> agreements = node.configuration().all().stream()
+        List<CompletableFuture<Boolean>> formatSupport = node.configuration().allMembers().stream()
                 .filter(member -> !member.id().equals(node.id()))
-                .map(member -> client.report(member, 0, ASK_TIMEOUT)
+                .map(member -> client.fetchReport(member, 0, REPORT_TIMEOUT)
                         .thenApply(report -> report.logFormatMax() >= LogFormat.NEWEST)
-                        .exceptionally(failure -> haveJustMet))
+                        .exceptionally(failure -> justBootstrapped))
                 .toList();
-        SuspendAwareInstant begun = SuspendAwareInstant.now();
-        while (!isRecorded(node)
-                && agreements.stream().allMatch(each -> each.getNow(true))
-                && !begun.isPast(WAIT_MAX)) {
-            node.askForFormats();
-            Thread.sleep(PAUSE_MILLIS);
+        SuspendAwareInstant startedAt = SuspendAwareInstant.now();
+        while (!isNewestFormatRecorded(node)
+                && formatSupport.stream().allMatch(each -> each.getNow(true))
+                && !startedAt.hasElapsed(WAIT_MAX)) {
+            node.pollMemberLogFormats();
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
-    private static boolean isRecorded(RaftNode node) {
-        return node.recordedFormat() == LogFormat.NEWEST;
+    private static boolean isNewestFormatRecorded(RaftNode node) {
+        return node.recordedLogFormat() == LogFormat.NEWEST;
     }
 }

@@ -11,22 +11,22 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Rejects reads while another cluster lists this node as a member, because the results would lack that cluster's data.
  */
-public record MembershipCheckingReader(StateReader groups, ForeignMembership foreignMembership) implements StateReader {
+public record MembershipCheckingReader(StateReader delegate, ForeignMembership foreignMembership) implements StateReader {
     @Override
-    public CompletableFuture<StateView> linearizable() {
+    public CompletableFuture<StateView> readLinearizable() {
         return foreignMembership
-                .refusal()
+                .rejectionReason()
                 .map(reason -> CompletableFuture.<StateView>failedFuture(new ReadUnavailableException(reason)))
-                .orElseGet(groups::linearizable);
+                .orElseGet(delegate::readLinearizable);
     }
 
     @Override
-    public Optional<Duration> sinceConfirmed() {
-        return foreignMembership.refusal().isPresent() ? Optional.empty() : groups.sinceConfirmed();
+    public Optional<Duration> timeSinceConfirmedRead() {
+        return foreignMembership.rejectionReason().isPresent() ? Optional.empty() : delegate.timeSinceConfirmedRead();
     }
 
     @Override
-    public StateView latest() {
-        return groups.latest();
+    public StateView latestView() {
+        return delegate.latestView();
     }
 }

@@ -29,11 +29,11 @@ public final class PushgatewayTakeover {
 
     private static final String FLAG = "--persistence.file";
 
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-    private static final long SURVEY_MILLIS = 200;
+    private static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(10);
+    private static final long POLL_MILLIS = 200;
 
     private final Path file;
-    private final TakeoverMarkerFile mark;
+    private final TakeoverMarkerFile markerFile;
     private final int groupBytesMax;
     private final boolean isJoining;
 
@@ -41,9 +41,9 @@ public final class PushgatewayTakeover {
 
     private PushgatewayTakeover(Path file, NodeConfig config) {
         this.file = file;
-        this.mark = new TakeoverMarkerFile(config.storage());
+        this.markerFile = new TakeoverMarkerFile(config.storage());
         this.groupBytesMax = config.push().groupBytesMax();
-        this.isJoining = !config.cluster().join().isEmpty();
+        this.isJoining = !config.cluster().joinAddresses().isEmpty();
     }
 
     /**
@@ -52,18 +52,18 @@ public final class PushgatewayTakeover {
      *
      * @throws IOException if the file cannot be imported; the message gives the reason and the remedy
      */
-    public static Optional<PushgatewayTakeover> due(NodeConfig config) throws IOException {
+    public static Optional<PushgatewayTakeover> findPending(NodeConfig config) throws IOException {
         if (config.pushgatewayFile().isEmpty()) {
             return Optional.empty();
         }
         Path file = config.pushgatewayFile().get();
         PushgatewayTakeover takeover = new PushgatewayTakeover(file, config);
-        if (takeover.mark.isDue()) {
-            takeover.check();
+        if (takeover.markerFile.isTakeoverPending()) {
+            takeover.validateFile();
             return Optional.of(takeover);
         }
-        if (Files.isRegularFile(file) && !takeover.mark.covers(file)) {
-            takeover.warnNotRead("data directory '" + config.storage() + "' is not new");
+        if (Files.isRegularFile(file) && !takeover.markerFile.hasImported(file)) {
+            takeover.warnFileIgnored("data directory '" + config.storage() + "' is not new");
         }
         return Optional.empty();
     }
@@ -72,13 +72,13 @@ public final class PushgatewayTakeover {
      * Returns whether the persistence file is definitely absent. A file in an inaccessible directory does not count as
      * missing.
      */
-    private boolean isMissing() {
+    private boolean isFileMissing() {
         return Files.notExists(file) || Files.isDirectory(file);
     }
 
-    private void check() throws IOException {
+    private void validateFile() throws IOException {
         try {
-            wasFound = !isMissing();
+            wasFound = !isFileMissing();
             if (!wasFound) {
                 logger.warn("{}: there is no file '{}', so there is nothing to migrate", FLAG, file);
             } else {
@@ -86,7 +86,7 @@ public final class PushgatewayTakeover {
                         "{}: '{}' is intact, and has {} groups",
                         FLAG,
                         file,
-                        PersistenceFile.check(file, groupBytesMax));
+                        PersistenceFile.validate(file, groupBytesMax));
             }
         } catch (PersistenceFile.GroupTooLargeException e) {
             throw new IOException(
@@ -105,8 +105,8 @@ public final class PushgatewayTakeover {
      * Records on disk that the takeover is pending, so that it is retried even if startup fails after writing the
      * identity file.
      */
-    public void begin() throws IOException {
-        mark.begin();
+    public void markPending() throws IOException {
+        markerFile.markStarted();
     }
 
     /**
@@ -117,46 +117,46 @@ public final class PushgatewayTakeover {
      */
     public void run(StateReader reader, CommandLog log, Consumer<String> progress)
             throws IOException, InterruptedException {
-        if (isMissing()) {
+        if (isFileMissing()) {
             if (wasFound) {
                 throw new IOException(FLAG + ": '" + file + "' has disappeared since this node started; put it back");
             }
-            mark.cancel();
-        } else if (isJoining && reader.latest().history().imports().byKeyHash().isEmpty()) {
+            markerFile.markSkipped();
+        } else if (isJoining && reader.latestView().history().imports().byKeyHash().isEmpty()) {
             // This node may replace a lost disk, and the cluster would not know which of these groups it has deleted.
-            warnNotRead("this node has joined a cluster that has never migrated or imported groups");
-            mark.cancel();
+            warnFileIgnored("this node has joined a cluster that has never migrated or imported groups");
+            markerFile.markSkipped();
         } else {
             progress.accept("migrating the groups in '" + file + "'");
-            store(new TakeoverImporter(reader, log, groupBytesMax, progress));
-            mark.finish(file);
+            importGroups(new TakeoverImporter(reader, log, groupBytesMax, progress));
+            markerFile.markCompleted(file);
         }
     }
 
-    private void store(TakeoverImporter pushes) throws IOException, InterruptedException {
+    private void importGroups(TakeoverImporter importer) throws IOException, InterruptedException {
         try (PersistenceFile groups = PersistenceFile.open(file, groupBytesMax)) {
             for (Optional<PushgatewayGroup> next = groups.next(); next.isPresent(); next = groups.next()) {
-                pushes.add(next.get());
+                importer.add(next.get());
             }
         }
-        pushes.finish();
+        importer.flush();
         logger.atInfo()
                 .addKeyValue("file", file)
-                .addKeyValue("groups", pushes.groups())
-                .addKeyValue("incomplete_groups", pushes.incomplete())
+                .addKeyValue("groups", importer.groupCount())
+                .addKeyValue("incomplete_groups", importer.incompleteGroupCount())
                 .log("migrated the Pushgateway's persistence file; it is not read again. If you remove " + FLAG
-                        + ", set --storage.path=" + mark.storage());
+                        + ", set --storage.path=" + markerFile.dataDirectory());
     }
 
-    private void warnNotRead(String because) {
+    private void warnFileIgnored(String reason) {
         logger.warn(
                 "{}: '{}' may have pushes that this node lacks, and is not read, because {}. To copy them, run: quorumgate import {};"
                         + " then remove the flag, and set --storage.path={}",
                 FLAG,
                 file,
-                because,
+                reason,
                 file,
-                mark.storage());
+                markerFile.dataDirectory());
     }
 
     /**
@@ -165,28 +165,28 @@ public final class PushgatewayTakeover {
      *
      * @param progress receives at most one message, which names a member that is still importing
      */
-    public void awaitOthers(Supplier<CompletableFuture<ClusterView>> survey, Consumer<String> progress)
+    public void awaitOtherMembers(Supplier<CompletableFuture<ClusterView>> collectReports, Consumer<String> progress)
             throws InterruptedException {
         if (isJoining) {
             return; // the cluster is already serving clients
         }
-        SuspendAwareInstant lastBusy = SuspendAwareInstant.now();
+        SuspendAwareInstant lastBusyAt = SuspendAwareInstant.now();
         boolean isReported = false;
         while (true) {
-            ClusterView view = survey.get().join();
-            Optional<NodeReport> busy = view.reports().values().stream()
-                    .filter(NodeReport::isTakingOver)
+            ClusterView view = collectReports.get().join();
+            Optional<NodeReport> busyMember = view.reports().values().stream()
+                    .filter(NodeReport::isTakeoverPending)
                     .findFirst();
-            if (busy.isEmpty() && (view.silent().isEmpty() || lastBusy.isPast(SILENCE_MAX))) {
+            if (busyMember.isEmpty() && (view.unreachable().isEmpty() || lastBusyAt.hasElapsed(UNRESPONSIVE_TIMEOUT))) {
                 return;
             }
-            if (busy.isPresent() && !isReported) {
-                progress.accept("waiting for member " + busy.get().self().name()
+            if (busyMember.isPresent() && !isReported) {
+                progress.accept("waiting for member " + busyMember.get().self().name()
                         + " to migrate its Pushgateway's persistence file");
                 isReported = true;
             }
-            lastBusy = busy.isPresent() ? SuspendAwareInstant.now() : lastBusy;
-            Thread.sleep(SURVEY_MILLIS);
+            lastBusyAt = busyMember.isPresent() ? SuspendAwareInstant.now() : lastBusyAt;
+            Thread.sleep(POLL_MILLIS);
         }
     }
 }

@@ -13,24 +13,24 @@ import java.util.stream.Collectors;
 public final class RestartBootstrapException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final String join;
+    private final String joinAddresses;
 
     /**
      * Creates the exception.
      *
-     * @param join the members of the cluster to join, or an empty list if no cluster exists and the backup must be
+     * @param members the members of the cluster to join, or an empty list if no cluster exists and the backup must be
      *     restored
      */
-    RestartBootstrapException(List<Member> join) {
+    RestartBootstrapException(List<Member> members) {
         super(
-                join.isEmpty()
+                members.isEmpty()
                         ? "no member has data, so this node restarts from the backup"
                         : "the cluster already exists, so this node restarts to join it");
-        this.join = join.stream().map(Member::adminAddress).collect(Collectors.joining(","));
+        this.joinAddresses = members.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
     /** Returns the value for {@code --cluster.join}, or empty if the backup must be restored instead. */
-    public Optional<String> join() {
-        return Optional.of(join).filter(list -> !list.isEmpty());
+    public Optional<String> joinAddresses() {
+        return Optional.of(joinAddresses).filter(list -> !list.isEmpty());
     }
 }

@@ -34,38 +34,38 @@ public final class TakeoverGate {
         opened.complete(true);
     }
 
-    public CommandLog before(CommandLog log, Duration timeout) {
+    public CommandLog wrap(CommandLog log, Duration timeout) {
         return (command, waited, isWanted) ->
-                whenOpen(() -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
+                runWhenOpen(() -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
     }
 
-    public StateReader before(StateReader reader, Duration timeout) {
+    public StateReader wrap(StateReader reader, Duration timeout) {
         return new StateReader() {
             @Override
-            public CompletableFuture<StateView> linearizable() {
-                return whenOpen(reader::linearizable, timeout, ReadUnavailableException::new);
+            public CompletableFuture<StateView> readLinearizable() {
+                return runWhenOpen(reader::readLinearizable, timeout, ReadUnavailableException::new);
             }
 
             @Override
-            public Optional<Duration> sinceConfirmed() {
-                return opened.isDone() ? reader.sinceConfirmed() : Optional.empty();
+            public Optional<Duration> timeSinceConfirmedRead() {
+                return opened.isDone() ? reader.timeSinceConfirmedRead() : Optional.empty();
             }
 
             @Override
-            public StateView latest() {
-                return reader.latest();
+            public StateView latestView() {
+                return reader.latestView();
             }
         };
     }
 
-    private <T> CompletableFuture<T> whenOpen(
-            Supplier<CompletableFuture<T>> request, Duration timeout, Function<String, Exception> refusal) {
+    private <T> CompletableFuture<T> runWhenOpen(
+            Supplier<CompletableFuture<T>> request, Duration timeout, Function<String, Exception> timeoutError) {
         if (opened.isDone()) {
             return request.get();
         }
         return opened.copy()
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenCompose(
-                        isOpen -> isOpen ? request.get() : CompletableFuture.failedFuture(refusal.apply(reason.get())));
+                        isOpen -> isOpen ? request.get() : CompletableFuture.failedFuture(timeoutError.apply(reason.get())));
     }
 }

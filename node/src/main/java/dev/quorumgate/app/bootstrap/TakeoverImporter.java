@@ -18,7 +18,7 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushLimits;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.ArrayList;
@@ -37,25 +37,25 @@ import org.slf4j.LoggerFactory;
 final class TakeoverImporter {
     private static final Logger logger = LoggerFactory.getLogger(TakeoverImporter.class);
 
-    private static final Client CLIENT = Client.operator(Actor.of(List.of(), "takeover"));
+    private static final Client CLIENT = Client.forOperator(Actor.of(List.of(), "takeover"));
 
-    private static final int GROUPS_AT_A_TIME = 256;
-    private static final int BYTES_AT_A_TIME = 1 << 20;
+    private static final int IN_FLIGHT_GROUPS_MAX = 256;
+    private static final int IN_FLIGHT_BYTES_MAX = 1 << 20;
     private static final int WARNINGS_MAX = 100;
     private static final long RETRY_MILLIS = 1000;
 
-    private record Sent(PushgatewayGroup group, Command.Scope scope, CompletableFuture<PushResult> result) {}
+    private record PendingPush(PushgatewayGroup group, Command.Scope scope, CompletableFuture<PushResult> result) {}
 
     private final PushService service;
     private final Consumer<String> progress;
-    private final List<Sent> inFlight = new ArrayList<>();
+    private final List<PendingPush> inFlight = new ArrayList<>();
     private long bytesInFlight;
-    private long groups;
-    private long incomplete;
-    private long warnings;
+    private long groupCount;
+    private long incompleteGroupCount;
+    private long warningCount;
 
     TakeoverImporter(StateReader reader, CommandLog log, int groupBytesMax, Consumer<String> progress) {
-        PushRules unchecked = new PushRules(false, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);
+        PushPolicy unchecked = new PushPolicy(false, PushLimits.UNLIMITED, StoreLimits.UNLIMITED);
         this.service = new PushService(
                 new PushSettings(NameRules.UTF8, unchecked, true, groupBytesMax, 0),
                 reader,
@@ -66,34 +66,34 @@ final class TakeoverImporter {
     }
 
     void add(PushgatewayGroup group) throws InterruptedException {
-        groups++;
-        inFlight.add(send(group, Command.Scope.GROUP));
+        groupCount++;
+        inFlight.add(pushGroup(group, Command.Scope.GROUP));
         bytesInFlight += group.families().stream()
                 .mapToLong(MetricFamily::getSerializedSize)
                 .sum();
-        if (inFlight.size() == GROUPS_AT_A_TIME || bytesInFlight >= BYTES_AT_A_TIME) {
-            finish();
+        if (inFlight.size() == IN_FLIGHT_GROUPS_MAX || bytesInFlight >= IN_FLIGHT_BYTES_MAX) {
+            flush();
         }
     }
 
     /** Waits for all in-flight pushes, and retries each rejected group one family at a time. */
-    void finish() throws InterruptedException {
-        for (Sent sent : inFlight) {
-            if (refusal(sent).isPresent()) {
-                storeEachFamily(sent.group);
+    void flush() throws InterruptedException {
+        for (PendingPush pending : inFlight) {
+            if (awaitWithRetries(pending).isPresent()) {
+                storeEachFamily(pending.group);
             }
         }
         inFlight.clear();
         bytesInFlight = 0;
     }
 
-    long groups() {
-        return groups;
+    long groupCount() {
+        return groupCount;
     }
 
     /** Returns the number of groups that were skipped or imported only in part. */
-    long incomplete() {
-        return incomplete;
+    long incompleteGroupCount() {
+        return incompleteGroupCount;
     }
 
     /**
@@ -101,51 +101,51 @@ final class TakeoverImporter {
      * some metrics that break scrapes.
      */
     private void storeEachFamily(PushgatewayGroup group) throws InterruptedException {
-        Optional<String> ofTheKey = refusal(send(group.with(List.of()), Command.Scope.GROUP));
-        if (ofTheKey.isPresent()) {
-            warn("the group", group, ofTheKey.get());
-            incomplete++;
+        Optional<String> keyRefusal = awaitWithRetries(pushGroup(group.withFamilies(List.of()), Command.Scope.GROUP));
+        if (keyRefusal.isPresent()) {
+            warnNotMigrated("the group", group, keyRefusal.get());
+            incompleteGroupCount++;
             return;
         }
         boolean isComplete = true;
         for (MetricFamily family : group.families()) {
-            Optional<String> refusal = refusal(send(group.with(List.of(family)), Command.Scope.NAMED_FAMILIES));
-            refusal.ifPresent(text -> warn("a metric of the group", group, text));
+            Optional<String> refusal = awaitWithRetries(pushGroup(group.withFamilies(List.of(family)), Command.Scope.NAMED_FAMILIES));
+            refusal.ifPresent(reason -> warnNotMigrated("a metric of the group", group, reason));
             isComplete &= refusal.isEmpty();
         }
-        incomplete += isComplete ? 0 : 1;
+        incompleteGroupCount += isComplete ? 0 : 1;
     }
 
     /**
      * Waits for a push, retrying transient failures. Returns the reason for a permanent rejection, or empty if the push
      * was stored.
      */
-    private Optional<String> refusal(Sent sent) throws InterruptedException {
-        PushResult result = sent.result.join();
+    private Optional<String> awaitWithRetries(PendingPush pending) throws InterruptedException {
+        PushResult result = pending.result.join();
         for (int attempt = 0; result instanceof PushResult.Refused refused; attempt++) {
             if (refused.reason().status() < RefusalReason.UNAVAILABLE.status()) {
-                return Optional.of(refused.text());
+                return Optional.of(refused.message());
             }
             if (attempt > 0) {
-                progress.accept("the migration of the Pushgateway's persistence file is waiting: " + refused.text());
+                progress.accept("the migration of the Pushgateway's persistence file is waiting: " + refused.message());
                 Thread.sleep(RETRY_MILLIS);
             }
-            result = send(sent.group, sent.scope).result.join();
+            result = pushGroup(pending.group, pending.scope).result.join();
         }
         return Optional.empty();
     }
 
-    private void warn(String what, PushgatewayGroup group, String reason) {
-        if (++warnings <= WARNINGS_MAX) {
+    private void warnNotMigrated(String subject, PushgatewayGroup group, String reason) {
+        if (++warningCount <= WARNINGS_MAX) {
             logger.warn(
-                    "{} {} was not migrated: {}", what, Utf16.cut(group.key().toString(), 200), reason);
+                    "{} {} was not migrated: {}", subject, Utf16.truncate(group.key().toString(), 200), reason);
         }
     }
 
-    private Sent send(PushgatewayGroup group, Command.Scope scope) {
-        Command.Times times = new Command.Times(group.pushedAtNanos(), group.failedAtNanos());
+    private PendingPush pushGroup(PushgatewayGroup group, Command.Scope scope) {
+        Command.ImportMetadata times = new Command.ImportMetadata(group.pushedAtNanos(), group.failedAtNanos());
         Push push = new Push(group.key(), scope, PushgatewayGroup.CONTENT_TYPE, Optional.of(times));
-        return new Sent(
-                group, scope, service.push(CLIENT, push, RawBody.of(group.body().asReadOnlyByteBuffer())));
+        return new PendingPush(
+                group, scope, service.push(CLIENT, push, RawBody.of(group.toPushBody().asReadOnlyByteBuffer())));
     }
 }

@@ -15,16 +15,16 @@ import org.slf4j.LoggerFactory;
 public final class Closer implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(Closer.class);
 
-    private final Deque<Part> parts = new ArrayDeque<>();
+    private final Deque<Component> components = new ArrayDeque<>();
 
     /** A resource to close, with a name for log messages. */
-    private record Part(String name, Closeable resource) {}
+    private record Component(String name, Closeable resource) {}
 
     /** Registers and returns {@code resource}, which will be closed before all previously registered resources. */
     @CanIgnoreReturnValue
-    public <C extends Closeable> C opened(String name, C resource) {
-        synchronized (parts) {
-            parts.push(new Part(name, resource));
+    public <C extends Closeable> C register(String name, C resource) {
+        synchronized (components) {
+            components.push(new Component(name, resource));
         }
         return resource;
     }
@@ -35,12 +35,12 @@ public final class Closer implements Closeable {
      */
     @Override
     public void close() {
-        synchronized (parts) {
-            for (Part part = parts.poll(); part != null; part = parts.poll()) {
+        synchronized (components) {
+            for (Component component = components.poll(); component != null; component = components.poll()) {
                 try {
-                    part.resource.close();
+                    component.resource.close();
                 } catch (IOException | RuntimeException e) {
-                    logger.warn("cannot close the {} cleanly", part.name, e);
+                    logger.warn("cannot close the {} cleanly", component.name, e);
                 }
             }
         }

@@ -16,35 +16,35 @@ public final class GracefulDrain {
 
     private final RaftNode node;
     private final Duration delay;
-    private final Runnable keepLeadershipAway;
+    private final Runnable yieldLeadership;
 
     /**
      * Creates the drain step of a shutdown.
      *
      * @param delay how long the node keeps serving
-     * @param keepLeadershipAway moves leadership to another member, and keeps it away from this node
+     * @param yieldLeadership moves leadership to another member, and keeps it away from this node
      */
-    public GracefulDrain(RaftNode node, Duration delay, Runnable keepLeadershipAway) {
+    public GracefulDrain(RaftNode node, Duration delay, Runnable yieldLeadership) {
         this.node = node;
         this.delay = delay;
-        this.keepLeadershipAway = keepLeadershipAway;
+        this.yieldLeadership = yieldLeadership;
     }
 
     /**
      * Blocks for the shutdown delay, and gives up leadership halfway through. Returns immediately if the cluster has
      * only one voter.
      */
-    public void take() {
-        boolean isAlone = node.configuration().voters().size() <= 1;
-        if (isAlone || delay.isZero()) {
+    public void run() {
+        boolean hasSingleVoter = node.configuration().voters().size() <= 1;
+        if (hasSingleVoter || delay.isZero()) {
             return;
         }
         logger.atInfo().addKeyValue("delay", delay).log("stopping: marked not ready, still serving");
-        long end = System.nanoTime() + delay.toNanos();
+        long endNanos = System.nanoTime() + delay.toNanos();
         try {
             TimeUnit.NANOSECONDS.sleep(delay.toNanos() / 2);
-            keepLeadershipAway.run();
-            TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
+            yieldLeadership.run();
+            TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

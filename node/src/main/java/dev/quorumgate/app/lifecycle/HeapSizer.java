@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  */
 public final class HeapSizer {
     private static final long CHECK_MILLIS = 500;
-    private static final String PERIOD = "G1PeriodicGCInterval";
-    private static final String FREE_MAX = "MaxHeapFreeRatio";
-    private static final String FREE_MIN = "MinHeapFreeRatio";
+    private static final String GC_INTERVAL_OPTION = "G1PeriodicGCInterval";
+    private static final String FREE_MAX_OPTION = "MaxHeapFreeRatio";
+    private static final String FREE_MIN_OPTION = "MinHeapFreeRatio";
 
     /**
      * A node is busy if it allocates more than this many bytes in each of two consecutive check intervals. That takes a
@@ -38,7 +38,7 @@ public final class HeapSizer {
 
     static final int HOLD_CHECKS_MAX = 50;
 
-    private static final long ROOM_BYTES = 160L << 20;
+    private static final long HEADROOM_BYTES = 160L << 20;
 
     /** The minimum heap reduction that justifies a garbage collection. */
     private static final long SLACK_BYTES = 16L << 20;
@@ -50,15 +50,15 @@ public final class HeapSizer {
      * An idle node trims a large heap unconditionally every two minutes, because deleted groups count as retained until
      * a marking cycle runs.
      */
-    static final int CHECKS_PER_SURVEY = 240;
+    static final int TRIM_PERIOD_CHECKS = 240;
 
     /** The duration of a periodic trim, in checks. Long enough for G1 to complete a periodic collection. */
-    static final int SURVEY_CHECKS = 10;
+    static final int TRIM_DURATION_CHECKS = 10;
 
     private final long initialBytes;
     private Map<Long, Long> allocatedByThread = Map.of();
     private long previousCommitted;
-    private long previousKept;
+    private long previousRetained;
 
     /**
      * The number of checks for which the headroom is still kept. A starting node has headroom, because clients may be
@@ -68,28 +68,28 @@ public final class HeapSizer {
 
     private long previousAllocated;
 
-    private int attempts;
-    private long checks;
+    private int trimAttempts;
+    private long idleChecks;
 
     /**
      * The G1 options that apply until the next heap check.
      *
      * @param periodMillis the time without a collection after which G1 starts a marking cycle, or 0 for never
      */
-    record Setting(long freePercentMin, long freePercentMax, long periodMillis) {
-        static final Setting KEEP = new Setting(10, 70, 0);
-        static final Setting TRIM = new Setting(10, 20, 2000);
+    record GcOptions(long freePercentMin, long freePercentMax, long periodMillis) {
+        static final GcOptions KEEP = new GcOptions(10, 70, 0);
+        static final GcOptions TRIM = new GcOptions(10, 20, 2000);
 
-        static Setting withRoom(long keptBytes) {
-            long free = Math.max(10, Math.min(85, 100 * ROOM_BYTES / (keptBytes + ROOM_BYTES)));
-            return new Setting(free, Math.max(70, free + 5), 0);
+        static GcOptions withHeadroom(long retainedBytes) {
+            long freePercent = Math.max(10, Math.min(85, 100 * HEADROOM_BYTES / (retainedBytes + HEADROOM_BYTES)));
+            return new GcOptions(freePercent, Math.max(70, freePercent + 5), 0);
         }
 
         void applyTo(HotSpotDiagnosticMXBean jvm) {
-            jvm.setVMOption(FREE_MIN, "10"); // the minimum must never exceed the maximum
-            jvm.setVMOption(FREE_MAX, Long.toString(freePercentMax));
-            jvm.setVMOption(FREE_MIN, Long.toString(freePercentMin));
-            jvm.setVMOption(PERIOD, Long.toString(periodMillis));
+            jvm.setVMOption(FREE_MIN_OPTION, "10"); // the minimum must never exceed the maximum
+            jvm.setVMOption(FREE_MAX_OPTION, Long.toString(freePercentMax));
+            jvm.setVMOption(FREE_MIN_OPTION, Long.toString(freePercentMin));
+            jvm.setVMOption(GC_INTERVAL_OPTION, Long.toString(periodMillis));
         }
     }
 
@@ -103,23 +103,23 @@ public final class HeapSizer {
      */
     public static SingleThreadExecutor start() {
         SingleThreadExecutor thread = new SingleThreadExecutor("heap-sizer");
-        adjustableJvm().ifPresent(jvm -> {
-            HeapSizer sizer = new HeapSizer(heap().getInit());
-            Setting.withRoom(keptBytes()).applyTo(jvm);
-            thread.every(
+        findTunableJvm().ifPresent(jvm -> {
+            HeapSizer sizer = new HeapSizer(heapUsage().getInit());
+            GcOptions.withHeadroom(retainedBytes()).applyTo(jvm);
+            thread.schedulePeriodically(
                     CHECK_MILLIS,
-                    () -> sizer.check(sizer.newlyAllocatedBytes(), keptBytes(), heap().getCommitted())
+                    () -> sizer.chooseOptions(sizer.newlyAllocatedBytes(), retainedBytes(), heapUsage().getCommitted())
                             .applyTo(jvm));
         });
         return thread;
     }
 
-    private static Optional<HotSpotDiagnosticMXBean> adjustableJvm() {
+    private static Optional<HotSpotDiagnosticMXBean> findTunableJvm() {
         try {
             return Optional.ofNullable(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class))
                     .filter(jvm ->
                             Boolean.parseBoolean(jvm.getVMOption("UseG1GC").getValue()))
-                    .filter(jvm -> Stream.of(PERIOD, FREE_MAX, FREE_MIN)
+                    .filter(jvm -> Stream.of(GC_INTERVAL_OPTION, FREE_MAX_OPTION, FREE_MIN_OPTION)
                             .allMatch(name -> jvm.getVMOption(name).getOrigin() == VMOption.Origin.DEFAULT));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // this JVM has no G1
@@ -130,28 +130,28 @@ public final class HeapSizer {
      * Records a heap sample, and returns the G1 options to use until the next check.
      *
      * @param allocatedBytes the bytes allocated since the previous check
-     * @param keptBytes the size of the objects that have survived a collection
+     * @param retainedBytes the size of the objects that have survived a collection
      */
-    Setting check(long allocatedBytes, long keptBytes, long committedBytes) {
+    GcOptions chooseOptions(long allocatedBytes, long retainedBytes, long committedBytes) {
         boolean isBusy = Math.min(previousAllocated, allocatedBytes) > BUSY_BYTES;
         holdChecks = isBusy ? Math.min(HOLD_CHECKS_MAX, holdChecks + HOLD_PER_BUSY_CHECK) : Math.max(0, holdChecks - 1);
-        if (isBusy || committedBytes < previousCommitted || keptBytes < previousKept - SLACK_BYTES) {
-            attempts = 0;
+        if (isBusy || committedBytes < previousCommitted || retainedBytes < previousRetained - SLACK_BYTES) {
+            trimAttempts = 0;
         }
         previousAllocated = allocatedBytes;
         previousCommitted = committedBytes;
-        previousKept = keptBytes;
+        previousRetained = retainedBytes;
         if (holdChecks > 0) {
-            return Setting.withRoom(keptBytes);
+            return GcOptions.withHeadroom(retainedBytes);
         }
-        boolean surveys =
-                checks++ % CHECKS_PER_SURVEY < SURVEY_CHECKS && committedBytes > initialBytes + 2 * SLACK_BYTES;
-        boolean isLarge = committedBytes > Math.max(initialBytes, keptBytes * 4 / 3) + SLACK_BYTES;
-        if (surveys || (isLarge && attempts < ATTEMPTS_MAX)) {
-            attempts++;
-            return Setting.TRIM;
+        boolean isPeriodicTrim =
+                idleChecks++ % TRIM_PERIOD_CHECKS < TRIM_DURATION_CHECKS && committedBytes > initialBytes + 2 * SLACK_BYTES;
+        boolean isLarge = committedBytes > Math.max(initialBytes, retainedBytes * 4 / 3) + SLACK_BYTES;
+        if (isPeriodicTrim || (isLarge && trimAttempts < ATTEMPTS_MAX)) {
+            trimAttempts++;
+            return GcOptions.TRIM;
         }
-        return Setting.KEEP;
+        return GcOptions.KEEP;
     }
 
     /** Returns the bytes that live threads have allocated since the previous call. */
@@ -159,17 +159,17 @@ public final class HeapSizer {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long[] ids = threads.getAllThreadIds();
         long[] bytes = threads.getThreadAllocatedBytes(ids);
-        Map<Long, Long> before = allocatedByThread;
+        Map<Long, Long> previousByThread = allocatedByThread;
         allocatedByThread = new HashMap<>();
         long sum = 0;
         for (int i = 0; i < ids.length; i++) {
             allocatedByThread.put(ids[i], bytes[i]);
-            sum += Math.max(0, bytes[i] - before.getOrDefault(ids[i], 0L));
+            sum += Math.max(0, bytes[i] - previousByThread.getOrDefault(ids[i], 0L));
         }
         return sum;
     }
 
-    private static long keptBytes() {
+    private static long retainedBytes() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool ->
                         pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
@@ -177,7 +177,7 @@ public final class HeapSizer {
                 .sum();
     }
 
-    private static MemoryUsage heap() {
+    private static MemoryUsage heapUsage() {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     }
 }

@@ -25,40 +25,40 @@ import java.util.function.BooleanSupplier;
  * Thread-safe.
  */
 final class InMemoryCommandLog implements CommandLog, StateReader {
-    private volatile StateView groups = StateView.EMPTY;
+    private volatile StateView view = StateView.EMPTY;
 
     @Override
     public synchronized CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
-        long index = groups.position().appliedIndex() + 1;
+        long index = view.position().appliedIndex() + 1;
         byte[] commands = CommandCodec.encode(List.of(CommandCodec.encode(command)));
-        byte[] stamp = CommandCodec.encodeStamp(
+        byte[] stamp = CommandCodec.encodeLeaderFields(
                 TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()), LogFormat.NEWEST, 0, TableQuota.UNLIMITED);
         try {
             ByteBuffer entry = ByteBuffer.allocate(commands.length + stamp.length)
                     .put(commands)
                     .put(stamp)
                     .flip();
-            StateTransition step = CommandExecutor.apply(groups, CommandCodec.decode(index, entry));
-            groups = step.next();
+            StateTransition transition = CommandExecutor.apply(view, CommandCodec.decode(index, entry));
+            view = transition.next();
             return CompletableFuture.completedFuture(
-                    OutcomeCodec.decode(OutcomeCodec.encode(step.outcomes()), 1).get(0));
+                    OutcomeCodec.decode(OutcomeCodec.encode(transition.outcomes()), 1).get(0));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     @Override
-    public CompletableFuture<StateView> linearizable() {
-        return CompletableFuture.completedFuture(groups);
+    public CompletableFuture<StateView> readLinearizable() {
+        return CompletableFuture.completedFuture(view);
     }
 
     @Override
-    public Optional<Duration> sinceConfirmed() {
+    public Optional<Duration> timeSinceConfirmedRead() {
         return Optional.of(Duration.ZERO);
     }
 
     @Override
-    public StateView latest() {
-        return groups;
+    public StateView latestView() {
+        return view;
     }
 }

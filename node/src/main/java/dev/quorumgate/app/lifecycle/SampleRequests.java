@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * character represents one byte (ISO 8859-1).
  */
 public final class SampleRequests {
-    private static final String TEXT = """
+    private static final String TEXT_BODY = """
             # HELP duration_seconds Time of the last run.
             # TYPE duration_seconds gauge
             duration_seconds VALUE.375
@@ -30,7 +30,7 @@ public final class SampleRequests {
             step_seconds_count 2
             """;
 
-    private static final String EXPORT = """
+    private static final String OTLP_BODY = """
             {"resourceMetrics": [{"resource": {"attributes": [
                 {"key": "service.name", "value": {"stringValue": "warm-up-otlp"}},
                 {"key": "service.instance.id", "value": {"stringValue": "PROCESS"}}]},
@@ -39,7 +39,7 @@ public final class SampleRequests {
                   "attributes": [{"key": "table", "value": {"stringValue": "a"}}]}]}}]}]}]}
             """;
 
-    private static final String DELIMITED =
+    private static final String PROTOBUF_CONTENT_TYPE =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
     private final String headers;
@@ -54,12 +54,12 @@ public final class SampleRequests {
     }
 
     /** Returns a PUT or POST request that pushes metrics in the text format. */
-    public String push(String method, int group, int value) {
-        return request(method + " /metrics" + key(group), "text/plain", TEXT.replace("VALUE", Integer.toString(value)));
+    public String buildTextPush(String method, int group, int value) {
+        return buildRequest(method + " /metrics" + groupingKeyPath(group), "text/plain", TEXT_BODY.replace("VALUE", Integer.toString(value)));
     }
 
     /** Returns a PUT request in the protobuf format, as sent by the Go client. */
-    public String protobufPush(int group) {
+    public String buildProtobufPush(int group) {
         MetricFamily.Builder family = MetricFamily.newBuilder().setName("rows").setHelp("Rows read.");
         family.setType(MetricType.GAUGE).addMetricBuilder().getGaugeBuilder().setValue(group);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -68,34 +68,34 @@ public final class SampleRequests {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return request(
-                "PUT /metrics" + key(group) + "/client/go", DELIMITED, body.toString(StandardCharsets.ISO_8859_1));
+        return buildRequest(
+                "PUT /metrics" + groupingKeyPath(group) + "/client/go", PROTOBUF_CONTENT_TYPE, body.toString(StandardCharsets.ISO_8859_1));
     }
 
-    public String ping(int group) {
-        return "GET /ping" + key(group) + "/0 HTTP/1.1\r\n" + headers + "\r\n";
+    public String buildPing(int group) {
+        return "GET /ping" + groupingKeyPath(group) + "/0 HTTP/1.1\r\n" + headers + "\r\n";
     }
 
     /** Returns an OTLP request that simulates a process that exports only once. */
-    public String export(int process) {
+    public String buildOtlpExport(int process) {
         long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        String body = EXPORT.replace("PROCESS", Integer.toString(process))
+        String body = OTLP_BODY.replace("PROCESS", Integer.toString(process))
                 .replace("START", Long.toString(now - TimeUnit.SECONDS.toNanos(1)))
                 .replace("END", Long.toString(now));
-        return request("POST /v1/metrics", "application/json", body);
+        return buildRequest("POST /v1/metrics", "application/json", body);
     }
 
     /** Returns a GET request, as sent by Prometheus or a load balancer. */
-    public String get(String path) {
+    public String buildGet(String path) {
         return "GET " + path + " HTTP/1.1\r\n" + headers + "Accept-Encoding: gzip\r\n\r\n";
     }
 
-    private static String key(int group) {
+    private static String groupingKeyPath(int group) {
         return "/job/warm-up/instance/host-" + group;
     }
 
-    private String request(String line, String type, String body) {
-        return line + " HTTP/1.1\r\n" + headers + "Content-Type: " + type + "\r\nContent-Length: " + body.length()
+    private String buildRequest(String methodAndPath, String contentType, String body) {
+        return methodAndPath + " HTTP/1.1\r\n" + headers + "Content-Type: " + contentType + "\r\nContent-Length: " + body.length()
                 + "\r\n\r\n" + body;
     }
 }

@@ -11,47 +11,47 @@ public final class ShutdownHook {
     private static final Logger logger = LoggerFactory.getLogger(ShutdownHook.class);
     private static final long RECORDING_TIMEOUT_MILLIS = 10_000;
 
-    private final AtomicReference<@Nullable Request> asked = new AtomicReference<>();
+    private final AtomicReference<@Nullable ShutdownRequest> pendingRequest = new AtomicReference<>();
 
     private @Nullable Thread hook;
 
-    private record Request(NodeExitCode code, String reason) {}
+    private record ShutdownRequest(NodeExitCode code, String reason) {}
 
     /**
      * Installs the JVM shutdown hook that stops the node, replacing any previously installed hook.
      *
      * @param close performs a normal shutdown
-     * @param closeAtOnce performs an immediate shutdown, if the disk is nearly full
+     * @param closeWithoutDrain performs an immediate shutdown, if the disk is nearly full
      */
-    public void stops(Runnable close, Runnable closeAtOnce) {
+    public void install(Runnable close, Runnable closeWithoutDrain) {
         if (hook != null) {
             Runtime.getRuntime().removeShutdownHook(hook);
         }
-        hook = new Thread(() -> stop(close, closeAtOnce), "stop");
+        hook = new Thread(() -> closeAndHalt(close, closeWithoutDrain), "stop");
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /** Initiates process shutdown, and returns immediately. Later calls have no effect. */
-    public void ask() {
-        ask(new Request(NodeExitCode.STOPPED, ""));
+    public void requestShutdown() {
+        requestShutdown(new ShutdownRequest(NodeExitCode.STOPPED, ""));
     }
 
     /** Initiates an immediate process shutdown because the disk is nearly full. */
-    public void askForLackOfSpace(String reason) {
+    public void requestDiskFullShutdown(String reason) {
         logger.error("this node stops: {}", reason);
-        ask(new Request(NodeExitCode.NO_SPACE, reason));
+        requestShutdown(new ShutdownRequest(NodeExitCode.NO_SPACE, reason));
     }
 
-    private void ask(Request request) {
-        if (asked.compareAndSet(null, request)) {
+    private void requestShutdown(ShutdownRequest request) {
+        if (pendingRequest.compareAndSet(null, request)) {
             Thread exit = new Thread(() -> System.exit(request.code.number()), "quit");
             exit.setDaemon(true);
             exit.start();
         }
     }
 
-    private void stop(Runnable close, Runnable closeAtOnce) {
-        Request request = asked.get();
+    private void closeAndHalt(Runnable close, Runnable closeWithoutDrain) {
+        ShutdownRequest request = pendingRequest.get();
         try {
             if (request == null) {
                 logger.info("received SIGINT/SIGTERM; exiting gracefully...");
@@ -60,11 +60,11 @@ public final class ShutdownHook {
                 logger.warn("received termination request via web service, exiting gracefully...");
                 close.run();
             } else {
-                closeAtOnce.run();
-                Logging.endWith(logger, "stopped: " + request.reason);
+                closeWithoutDrain.run();
+                Logging.shutdownWithError(logger, "stopped: " + request.reason);
             }
         } finally {
-            Logging.end();
+            Logging.shutdown();
         }
         awaitFlightRecording();
         // Exit with code 0 after a signal, like the Pushgateway. The JVM would derive the code from the signal.

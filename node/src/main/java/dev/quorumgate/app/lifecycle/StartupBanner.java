@@ -6,42 +6,42 @@ import dev.quorumgate.config.NodeConfig;
 /** The banner that a node prints once it is ready, with the web UI's URL and example commands. */
 public final class StartupBanner {
     private final NodeConfig config;
-    private final int members;
+    private final int memberCount;
     private final String version;
-    private final String base;
-    private final String user;
+    private final String baseUrl;
+    private final String curlUserOption;
 
     /**
      * Creates the banner.
      *
-     * @param members the number of cluster members
+     * @param memberCount the number of cluster members
      * @param scheme {@code http} or {@code https}
      * @param address the HTTP listen address
-     * @param asksForPassword true if basic auth is enabled
+     * @param hasBasicAuth true if basic auth is enabled
      */
     public StartupBanner(
             NodeConfig config,
-            int members,
+            int memberCount,
             String scheme,
             ListenAddress address,
-            boolean asksForPassword,
+            boolean hasBasicAuth,
             String version) {
         this.config = config;
-        this.members = members;
+        this.memberCount = memberCount;
         this.version = version;
-        this.user = asksForPassword ? "-u USER " : "";
-        this.base = config.web().externalUrl().orElseGet(() -> here(config.web(), scheme, address));
+        this.curlUserOption = hasBasicAuth ? "-u USER " : "";
+        this.baseUrl = config.web().externalUrl().orElseGet(() -> buildLocalUrl(config.web(), scheme, address));
     }
 
-    private static String here(NodeConfig.Web web, String scheme, ListenAddress address) {
-        String host = address.isAnywhere() || address.isLoopback() ? "localhost" : address.host();
+    private static String buildLocalUrl(NodeConfig.Web web, String scheme, ListenAddress address) {
+        String host = address.isWildcard() || address.isLoopback() ? "localhost" : address.host();
         return scheme + "://" + new ListenAddress(host, address.port()) + web.routePrefix();
     }
 
     /** Returns a description of the node, such as "node n1, one of 3". */
-    public String node() {
-        String company = members == 1 ? "a single node" : "one of " + members;
-        return "node " + config.cluster().self().name() + ", " + company;
+    public String describeNode() {
+        String clusterSize = memberCount == 1 ? "a single node" : "one of " + memberCount;
+        return "node " + config.cluster().self().name() + ", " + clusterSize;
     }
 
     public void print() {
@@ -53,13 +53,13 @@ public final class StartupBanner {
                   scrape  curl %s%s%s
                 """,
                 version,
-                node(),
+                describeNode(),
                 config.storage().toAbsolutePath().normalize(),
-                base,
-                user,
-                base,
-                user,
-                base,
+                baseUrl,
+                curlUserOption,
+                baseUrl,
+                curlUserOption,
+                baseUrl,
                 config.web().telemetryPath());
         System.out.flush();
     }

@@ -20,17 +20,17 @@ public final class Supervisor implements NodeFaults {
 
     private static final long GRACE_MILLIS = 300;
 
-    private static final long CLOSING_MILLIS = 3000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 3000;
 
     private final Readiness readiness = new Readiness();
-    private final AtomicReference<@Nullable Reason> worst = new AtomicReference<>();
+    private final AtomicReference<@Nullable ExitReason> exitReason = new AtomicReference<>();
 
     /** Runs before the process exits after any fault. A no-op until there is a store to close. */
-    private volatile Runnable lastAct = () -> {};
+    private volatile Runnable exitCleanup = () -> {};
 
-    private volatile Consumer<String> announce = reason -> {};
+    private volatile Consumer<String> faultListener = reason -> {};
 
-    private record Reason(Fault fault, String detail) {}
+    private record ExitReason(Fault fault, String detail) {}
 
     public Readiness readiness() {
         return readiness;
@@ -40,49 +40,49 @@ public final class Supervisor implements NodeFaults {
      * Registers the action that closes the store after a fault, because the process must not exit while native code is
      * running.
      */
-    public void closeAtEnd(Runnable closeStore) {
-        lastAct = closeStore;
+    public void setExitCleanup(Runnable closeStore) {
+        exitCleanup = closeStore;
     }
 
     /** Sets the listener that receives the first fault's description. The listener must not block. */
-    public void announceBy(Consumer<String> action) {
-        announce = action;
+    public void setFaultListener(Consumer<String> listener) {
+        faultListener = listener;
     }
 
     @Override
     public void report(Fault fault, String detail) {
-        readiness.unhealthy(detail);
-        Reason reason = new Reason(fault, detail);
-        boolean isFirst = worst.compareAndSet(null, reason);
+        readiness.markUnhealthy(detail);
+        ExitReason reason = new ExitReason(fault, detail);
+        boolean isFirst = exitReason.compareAndSet(null, reason);
         // Prefer any other fault to RAFT_STOPPED, which is the least specific.
-        worst.updateAndGet(
-                known -> known == null || (known.fault == Fault.RAFT_STOPPED && fault != known.fault) ? reason : known);
+        exitReason.updateAndGet(
+                current -> current == null || (current.fault == Fault.RAFT_STOPPED && fault != current.fault) ? reason : current);
         if (isFirst || fault != Fault.RAFT_STOPPED) {
             logger.error("this node stops: {}", detail);
         }
         if (isFirst) {
-            Thread end = new Thread(this::end, "supervisor");
-            end.setDaemon(true);
-            end.start();
-            announce.accept(detail);
+            Thread terminator = new Thread(this::terminateProcess, "supervisor");
+            terminator.setDaemon(true);
+            terminator.start();
+            faultListener.accept(detail);
         }
     }
 
-    private void end() {
+    private void terminateProcess() {
         try {
             TimeUnit.MILLISECONDS.sleep(GRACE_MILLIS);
             // The JVM exits through the C library, which destroys RocksDB's locks while its threads use them. That
             // would abort the process with another exit code.
-            Thread closing = new Thread(lastAct, "closing");
-            closing.setDaemon(true);
-            closing.start();
-            closing.join(CLOSING_MILLIS);
+            Thread cleanupThread = new Thread(exitCleanup, "closing");
+            cleanupThread.setDaemon(true);
+            cleanupThread.start();
+            cleanupThread.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        Reason reason = Objects.requireNonNull(worst.get());
+        ExitReason reason = Objects.requireNonNull(exitReason.get());
         try {
-            Logging.endWith(logger, "stopped: " + reason.detail);
+            Logging.shutdownWithError(logger, "stopped: " + reason.detail);
         } finally {
             // The process must exit even if logging the last line runs out of memory. Unlike exit, halt skips the
             // shutdown hooks, which would try to stop the failed components cleanly.

@@ -14,7 +14,7 @@ public final class SystemdNotifier {
     private static final Logger logger = LoggerFactory.getLogger(SystemdNotifier.class);
 
     /** The environment variable that systemd sets if it expects notifications. */
-    private static final String SOCKET = "NOTIFY_SOCKET";
+    private static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
 
     private static final long TIMEOUT_SECONDS = 10;
 
@@ -22,16 +22,16 @@ public final class SystemdNotifier {
 
     /** Lets {@code systemctl start} return, and sets the text that {@code systemctl status} shows. */
     public static void reportStarted(String status) {
-        send("systemd-notify", "--ready", "--status=" + status);
+        runNotifyCommand("systemd-notify", "--ready", "--status=" + status);
     }
 
     /** Sets the text that {@code systemctl status} shows, without signaling readiness. */
     public static void reportStatus(String status) {
-        send("systemd-notify", "--status=" + status);
+        runNotifyCommand("systemd-notify", "--status=" + status);
     }
 
-    private static void send(String... command) {
-        if (System.getenv().getOrDefault(SOCKET, "").isEmpty()) {
+    private static void runNotifyCommand(String... command) {
+        if (System.getenv().getOrDefault(SOCKET_VARIABLE, "").isEmpty()) {
             return;
         }
         try {
@@ -42,8 +42,8 @@ public final class SystemdNotifier {
                 throw new IOException("systemd-notify has not exited after " + TIMEOUT_SECONDS + " s");
             }
             if (notify.exitValue() != 0) {
-                String words = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-                throw new IOException("systemd-notify exited with code " + notify.exitValue() + ": " + words);
+                String output = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+                throw new IOException("systemd-notify exited with code " + notify.exitValue() + ": " + output);
             }
         } catch (IOException e) {
             logger.warn(

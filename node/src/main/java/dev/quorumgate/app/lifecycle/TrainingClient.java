@@ -16,48 +16,48 @@ public final class TrainingClient {
     private static final int GROUPS = 200;
 
     /** Matches an HTTP error status, except 503 and 504, which are expected on a busy machine. */
-    private static final Pattern REFUSAL = Pattern.compile("HTTP/1\\.1 (?!20|50[34])\\d+");
+    private static final Pattern ERROR_STATUS = Pattern.compile("HTTP/1\\.1 (?!20|50[34])\\d+");
 
     private final SocketFactory sockets;
     private final int port;
-    private final SampleRequests kept;
-    private final SampleRequests last;
+    private final SampleRequests keepAlive;
+    private final SampleRequests closing;
     private int count;
 
     /**
      * Creates a client for the node at the given loopback port.
      *
      * @param headers extra header lines for every request, each terminated by CRLF
-     * @param first the initial request counter, which must differ widely between clients so that they simulate distinct
+     * @param initialCount the initial request counter, which must differ widely between clients so that they simulate distinct
      *     OTLP processes
      */
-    public TrainingClient(SocketFactory sockets, int port, String headers, int first) {
+    public TrainingClient(SocketFactory sockets, int port, String headers, int initialCount) {
         this.sockets = sockets;
         this.port = port;
-        this.kept = new SampleRequests(headers);
-        this.last = new SampleRequests(headers + "Connection: close\r\n");
-        this.count = first;
+        this.keepAlive = new SampleRequests(headers);
+        this.closing = new SampleRequests(headers + "Connection: close\r\n");
+        this.count = initialCount;
     }
 
     /** Sends each kind of request at least once. */
-    public void round() throws IOException {
+    public void sendRequestMix() throws IOException {
         for (int i = 0; i < 4; i++) {
-            send(last.push("PUT", group(), count));
-            send(last.push("POST", group(), count));
-            send(last.ping(group()));
-            send(last.protobufPush(group()));
-            send(last.export(count));
+            send(closing.buildTextPush("PUT", nextGroupNumber(), count));
+            send(closing.buildTextPush("POST", nextGroupNumber(), count));
+            send(closing.buildPing(nextGroupNumber()));
+            send(closing.buildProtobufPush(nextGroupNumber()));
+            send(closing.buildOtlpExport(count));
             // Send many requests on one connection, like a load balancer.
-            StringBuilder several = new StringBuilder();
+            StringBuilder pipelined = new StringBuilder();
             for (int push = 0; push < 20; push++) {
-                several.append(kept.push("PUT", group(), count));
+                pipelined.append(keepAlive.buildTextPush("PUT", nextGroupNumber(), count));
             }
-            send(several + last.get("/-/ready"));
+            send(pipelined + closing.buildGet("/-/ready"));
         }
-        send(last.get("/metrics"));
+        send(closing.buildGet("/metrics"));
     }
 
-    private int group() {
+    private int nextGroupNumber() {
         return count++ % GROUPS;
     }
 
@@ -66,10 +66,10 @@ public final class TrainingClient {
             socket.setTcpNoDelay(true);
             socket.getOutputStream().write(requests.getBytes(StandardCharsets.ISO_8859_1));
             String responses = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            Matcher refusal = REFUSAL.matcher(responses);
-            if (refusal.find()) {
+            Matcher errorStatus = ERROR_STATUS.matcher(responses);
+            if (errorStatus.find()) {
                 throw new IOException("a node has rejected a request: "
-                        + responses.substring(refusal.start()).replaceAll("\\s+", " "));
+                        + responses.substring(errorStatus.start()).replaceAll("\\s+", " "));
             }
         }
     }

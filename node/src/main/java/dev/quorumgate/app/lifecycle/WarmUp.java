@@ -31,7 +31,7 @@ public final class WarmUp {
     private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
 
     /** The system property that disables the warm-up if set to {@code false}. */
-    private static final String PROPERTY = "quorumgate.warmUp";
+    private static final String ENABLED_PROPERTY = "quorumgate.warmUp";
 
     /** Enough groups to reach the JIT thresholds of the launcher's profiles, for both new and existing groups. */
     static final int GROUPS = 100;
@@ -44,14 +44,14 @@ public final class WarmUp {
 
     private final NodeServices node;
     private final JavaRuntime java;
-    private final Thread thread = new Thread(this::runIfWanted, "warm-up");
+    private final Thread thread = new Thread(this::runIfEnabled, "warm-up");
     private final CountDownLatch firstGroups = new CountDownLatch(GROUPS_BEFORE_READY);
 
     /**
      * The command sequence number at which the warm-up stops. By then, real pushes have warmed up the JVM and need the
      * CPU.
      */
-    private volatile long lastSequence = Long.MAX_VALUE;
+    private volatile long stopSequence = Long.MAX_VALUE;
 
     public WarmUp(NodeServices node, JavaRuntime java) {
         this.node = node;
@@ -62,7 +62,7 @@ public final class WarmUp {
     /**
      * Starts the warm-up early if the JVM has an AOT cache, because startup then mostly waits for the other members.
      */
-    public void whileStarting() {
+    public void onNodeStarting() {
         if (java.usesCache()) {
             thread.start();
         }
@@ -72,19 +72,19 @@ public final class WarmUp {
      * Waits until enough of the warm-up has run for the node to report readiness. Without an AOT cache that would take
      * too long, so the warm-up only starts here and runs in the background.
      */
-    public void beforeReady() throws InterruptedException {
+    public void prepareForReadiness() throws InterruptedException {
         if (!java.usesCache()) {
             thread.start();
         } else if (!firstGroups.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
             logger.info("the warm-up is slow, and continues in the background");
         }
-        lastSequence = node.reader().latest().position().sequence() + 3 * GROUPS;
+        stopSequence = node.reader().latestView().position().sequence() + 3 * GROUPS;
     }
 
-    private void runIfWanted() {
+    private void runIfEnabled() {
         try {
             if (Boolean.parseBoolean(System.getProperty(
-                    PROPERTY, Boolean.toString(!java.profile().isEmpty())))) {
+                    ENABLED_PROPERTY, Boolean.toString(!java.profile().isEmpty())))) {
                 run();
             }
         } catch (Exception e) {
@@ -99,25 +99,25 @@ public final class WarmUp {
     /** Sends the warm-up requests, and returns the resulting in-memory state view. */
     StateView run() throws Exception {
         InMemoryCommandLog log = new InMemoryCommandLog();
-        HeapBudgets plan = HeapBudgets.ofThisProcess();
+        HeapBudgets budgets = HeapBudgets.ofThisProcess();
         PushSettings settings = node.pushes().settings();
         PushService pushes = new PushService(
-                settings, log, new CommandAppender(log), MemoryBudget.forParsing(plan), Optional.empty());
-        NodeServices scratch = node.withPushes(pushes, log, new NodeMetrics(BuildInfo.load(), Optional.empty()));
-        ServerLimits limits = ServerLimits.of(plan, settings.bodyBytesMax(), false);
-        try (WebConfigFile none = WebConfigFile.open(Optional.empty());
+                settings, log, new CommandAppender(log), MemoryBudget.forParsing(budgets), Optional.empty());
+        NodeServices warmUpServices = node.withPushService(pushes, log, new NodeMetrics(BuildInfo.load(), Optional.empty()));
+        ServerLimits limits = ServerLimits.of(budgets, settings.bodyBytesMax(), false);
+        try (WebConfigFile emptyWebConfig = WebConfigFile.open(Optional.empty());
                 InProcessServer server =
-                        new NodeApi(scratch, NodeConfig.Web.on(List.of()), none, limits).servePushesInProcess()) {
+                        new NodeApi(warmUpServices, NodeConfig.Web.withDefaults(List.of()), emptyWebConfig, limits).servePushesInProcess()) {
             SampleRequests requests = new SampleRequests("Connection: close\r\n");
             for (int group = 0;
-                    group < GROUPS && node.reader().latest().position().sequence() < lastSequence;
+                    group < GROUPS && node.reader().latestView().position().sequence() < stopSequence;
                     group++) {
-                server.send(requests.push("PUT", group, 1));
-                server.send(requests.push("PUT", group, 2));
-                server.send(requests.ping(group));
+                server.send(requests.buildTextPush("PUT", group, 1));
+                server.send(requests.buildTextPush("PUT", group, 2));
+                server.send(requests.buildPing(group));
                 firstGroups.countDown();
             }
         }
-        return log.latest();
+        return log.latestView();
     }
 }

@@ -36,7 +36,7 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
         AppenderBase<byte[]> writer = new AppenderBase<>() {
             @Override
             protected void append(byte[] line) {
-                queuedBytes.addAndGet(-weight(line));
+                queuedBytes.addAndGet(-accountedBytes(line));
                 output.accept(line);
             }
         };
@@ -55,7 +55,7 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
         return dropped.get();
     }
 
-    byte[] line(String caller, Level level, String message) {
+    byte[] encodeLine(String caller, Level level, String message) {
         LoggingEvent event = new LoggingEvent();
         event.setLoggerName(caller);
         event.setLevel(level);
@@ -66,12 +66,12 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
 
     @Override
     protected void append(ILoggingEvent event) {
-        offer(encoder.encode(event)); // encode outside the lock: toString() may take other locks
+        enqueueOrDrop(encoder.encode(event)); // encode outside the lock: toString() may take other locks
     }
 
-    private synchronized void offer(byte[] line) {
+    private synchronized void enqueueOrDrop(byte[] line) {
         // Keep dropping lines until the queue is half empty, or a slow reader would get a warning with every line.
-        if (queuedBytes.get() + weight(line) > (dropped.get() > reportedDrops ? BYTES_MAX / 2 : BYTES_MAX)) {
+        if (queuedBytes.get() + accountedBytes(line) > (dropped.get() > reportedDrops ? BYTES_MAX / 2 : BYTES_MAX)) {
             dropped.incrementAndGet();
         } else {
             reportDrops();
@@ -83,25 +83,25 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
      * Writes the queued lines and a final line, and stops the appender. Times out after a few seconds, so that the
      * process can exit.
      */
-    synchronized void stopWith(byte[] last) {
+    synchronized void stopWithLastLine(byte[] lastLine) {
         if (isStarted()) {
             super.stop();
             reportDrops();
-            enqueue(last);
+            enqueue(lastLine);
             queue.stop();
         }
     }
 
     @Override
     public void stop() {
-        stopWith(new byte[0]);
+        stopWithLastLine(new byte[0]);
     }
 
     private void reportDrops() {
         long count = dropped.get() - reportedDrops;
         if (count > 0) {
             reportedDrops += count;
-            enqueue(line(
+            enqueue(encodeLine(
                     Logging.class.getName(),
                     Level.WARN,
                     "dropped " + count + " log lines, because stderr was read too slowly"));
@@ -109,11 +109,11 @@ final class AsyncConsoleAppender extends UnsynchronizedAppenderBase<ILoggingEven
     }
 
     private void enqueue(byte[] line) {
-        queuedBytes.addAndGet(weight(line));
+        queuedBytes.addAndGet(accountedBytes(line));
         queue.doAppend(line);
     }
 
-    private static int weight(byte[] line) {
+    private static int accountedBytes(byte[] line) {
         return Math.max(LINE_BYTES_MIN, line.length);
     }
 }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * host or an expired certificate.
  */
 final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
-    private static final Duration PAUSE = Duration.ofMinutes(10);
-    private static final int KINDS_MAX = 256;
+    private static final Duration SUPPRESSION_WINDOW = Duration.ofMinutes(10);
+    private static final int KEYS_MAX = 256;
 
     /** Matches the parts that differ between duplicate warnings: counters, request IDs and log indexes. */
     private static final Pattern VARYING = Pattern.compile(" ?\\(Repeated [^)]*\\)|[\\p{XDigit}-]{36}|\\d+");
@@ -29,12 +29,12 @@ final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
         // A leader resends a rejected snapshot several times a second, and Ratis logs an error each time.
         boolean isFailedSnapshot =
                 event.getLevel().equals(Level.ERROR) && event.getLoggerName().endsWith(".SnapshotInstallationHandler");
-        return (isWarningOfRatis(event) || isFailedSnapshot) && isRepeated(kind(event), event.getTimeStamp())
+        return (isRatisWarning(event) || isFailedSnapshot) && shouldSuppress(deduplicationKey(event), event.getTimeStamp())
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
     }
 
-    static boolean isWarningOfRatis(ILoggingEvent event) {
+    static boolean isRatisWarning(ILoggingEvent event) {
         return event.getLevel().equals(Level.WARN) && event.getLoggerName().startsWith("org.apache.ratis.");
     }
 
@@ -42,21 +42,21 @@ final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
      * Returns the event's message without its varying parts. Digits in the prefix are kept, because they belong to
      * member names.
      */
-    private static String kind(ILoggingEvent event) {
+    private static String deduplicationKey(ILoggingEvent event) {
         String message = String.valueOf(event.getFormattedMessage());
-        int names = Math.max(0, message.indexOf(": "));
-        return message.substring(0, names)
-                + VARYING.matcher(message.substring(names)).replaceAll("");
+        int prefixLength = Math.max(0, message.indexOf(": "));
+        return message.substring(0, prefixLength)
+                + VARYING.matcher(message.substring(prefixLength)).replaceAll("");
     }
 
-    private synchronized boolean isRepeated(String kind, long nowMillis) {
-        Long before = loggedMillis.get(kind);
-        if (before != null && Math.abs(nowMillis - before) < PAUSE.toMillis()) {
+    private synchronized boolean shouldSuppress(String key, long nowMillis) {
+        Long previousMillis = loggedMillis.get(key);
+        if (previousMillis != null && Math.abs(nowMillis - previousMillis) < SUPPRESSION_WINDOW.toMillis()) {
             return true;
         }
-        loggedMillis.remove(kind);
-        loggedMillis.put(kind, nowMillis);
-        if (loggedMillis.size() > KINDS_MAX) {
+        loggedMillis.remove(key);
+        loggedMillis.put(key, nowMillis);
+        if (loggedMillis.size() > KEYS_MAX) {
             loggedMillis.remove(loggedMillis.keySet().iterator().next());
         }
         return false;

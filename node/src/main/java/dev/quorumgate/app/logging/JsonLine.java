@@ -3,18 +3,18 @@ package dev.quorumgate.app.logging;
 /** Formats a log line as a JSON object, such as {@code {"key":"value","number":1}}. */
 final class JsonLine implements LineFormat {
     @Override
-    public void begin(StringBuilder line) {
+    public void beginLine(StringBuilder line) {
         line.append('{');
     }
 
     @Override
-    public void add(StringBuilder line, String key, String value) {
+    public void appendField(StringBuilder line, String key, String value) {
         addKey(line, key);
-        JsonQuoting.append(line, value);
+        JsonQuoting.appendQuoted(line, value);
     }
 
     @Override
-    public void add(StringBuilder line, String key, Number value) {
+    public void appendField(StringBuilder line, String key, Number value) {
         addKey(line, key);
         line.append(value);
     }
@@ -23,12 +23,12 @@ final class JsonLine implements LineFormat {
         if (line.length() > 1) {
             line.append(',');
         }
-        JsonQuoting.append(line, key);
+        JsonQuoting.appendQuoted(line, key);
         line.append(':');
     }
 
     @Override
-    public void end(StringBuilder line) {
+    public void endLine(StringBuilder line) {
         line.append("}\n");
     }
 }

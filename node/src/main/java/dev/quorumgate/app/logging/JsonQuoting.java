@@ -4,7 +4,7 @@ package dev.quorumgate.app.logging;
 final class JsonQuoting {
     private JsonQuoting() {}
 
-    static void append(StringBuilder line, String value) {
+    static void appendQuoted(StringBuilder line, String value) {
         line.append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

@@ -15,8 +15,8 @@ import org.slf4j.event.KeyValuePair;
  * {@code msg}) followed by the event's key-value pairs.
  */
 final class LineEncoder extends EncoderBase<ILoggingEvent> {
-    private static final byte[] NOTHING = {};
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
+    private static final byte[] NO_BYTES = {};
+    private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -33,45 +33,45 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
 
     @Override
     public byte[] headerBytes() {
-        return NOTHING;
+        return NO_BYTES;
     }
 
     @Override
     public byte[] encode(ILoggingEvent event) {
         StringBuilder line = new StringBuilder(256);
-        format.begin(line);
-        format.add(line, "ts", TIME.format(Instant.ofEpochMilli(event.getTimeStamp())));
-        format.add(line, "level", event.getLevel().toString().toLowerCase(Locale.ROOT));
-        format.add(line, "caller", simpleName(event.getLoggerName()));
-        format.add(line, "msg", bounded(event.getFormattedMessage()));
+        format.beginLine(line);
+        format.appendField(line, "ts", TIMESTAMP_FORMAT.format(Instant.ofEpochMilli(event.getTimeStamp())));
+        format.appendField(line, "level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+        format.appendField(line, "caller", simpleLoggerName(event.getLoggerName()));
+        format.appendField(line, "msg", truncate(event.getFormattedMessage()));
         if (event.getKeyValuePairs() != null) {
             for (KeyValuePair pair : event.getKeyValuePairs()) {
                 if (pair.value instanceof Number number && Double.isFinite(number.doubleValue())) {
-                    format.add(line, pair.key, number);
+                    format.appendField(line, pair.key, number);
                 } else {
-                    format.add(line, pair.key, bounded(String.valueOf(pair.value)));
+                    format.appendField(line, pair.key, truncate(String.valueOf(pair.value)));
                 }
             }
         }
         if (event.getThrowableProxy() != null) {
-            format.add(line, "stack", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+            format.appendField(line, "stack", ThrowableProxyUtil.asString(event.getThrowableProxy()));
         }
-        format.end(line);
+        format.endLine(line);
         return line.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public byte[] footerBytes() {
-        return NOTHING;
+        return NO_BYTES;
     }
 
-    private static String bounded(String value) {
+    private static String truncate(String value) {
         return value.length() <= VALUE_MAX
                 ? value
                 : value.substring(0, VALUE_MAX) + "... (" + value.length() + " characters)";
     }
 
-    private static String simpleName(String logger) {
+    private static String simpleLoggerName(String logger) {
         return logger.substring(logger.lastIndexOf('.') + 1);
     }
 }

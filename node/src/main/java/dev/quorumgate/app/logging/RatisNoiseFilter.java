@@ -32,7 +32,7 @@ final class RatisNoiseFilter extends Filter<ILoggingEvent> {
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
-        return DuplicateWarningFilter.isWarningOfRatis(event)
+        return DuplicateWarningFilter.isRatisWarning(event)
                         && PHRASES.stream().anyMatch(String.valueOf(event.getFormattedMessage())::contains)
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;

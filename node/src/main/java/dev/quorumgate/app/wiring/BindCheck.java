@@ -9,28 +9,28 @@ public final class BindCheck {
     private BindCheck() {}
 
     /** Throws if the address cannot be bound, with a message that names the flag and the remedy. */
-    public static void require(String flag, ListenAddress address) throws IOException {
+    public static void requireBindable(String flag, ListenAddress address) throws IOException {
         try {
-            address.tryToListen();
+            address.checkBindable();
         } catch (IOException | RuntimeException e) {
-            throw refusal(flag, address, e);
+            throw toBindError(flag, address, e);
         }
     }
 
     /** Throws if this process could not bind the address even if the address were free. */
     public static void requirePermitted(String flag, ListenAddress address) throws IOException {
         try {
-            address.requirePermitted();
+            address.checkBindPermission();
         } catch (IOException | RuntimeException e) {
-            throw refusal(flag, address, e);
+            throw toBindError(flag, address, e);
         }
     }
 
     /** Returns an exception that explains why the flag's address could not be bound. */
-    public static IOException refusal(String flag, ListenAddress address, Exception cause) {
+    public static IOException toBindError(String flag, ListenAddress address, Exception cause) {
         String reason = address.toSocketAddress().isUnresolved()
                 ? "no host of this name is known; correct it, or the DNS or hosts file of this machine"
-                : ListenAddress.refusal(String.valueOf(Futures.root(cause).getMessage()));
+                : ListenAddress.explainBindError(String.valueOf(Futures.rootCause(cause).getMessage()));
         return new IOException(flag + ": cannot listen on '" + address + "': " + reason, cause);
     }
 }

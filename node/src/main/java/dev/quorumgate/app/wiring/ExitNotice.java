@@ -13,7 +13,7 @@ public record ExitNotice(RaftNode node, PeerClient peers) {
 
     /** Sends the exit reason to all other members, without waiting for responses. */
     public void send(String reason) {
-        node.configuration().all().stream()
+        node.configuration().allMembers().stream()
                 .filter(member -> !member.id().equals(node.id()))
                 .forEach(member -> Futures.whenDone(
                         peers.sendExitReason(member, node.id(), reason, TIMEOUT), (report, failure) -> {}));

@@ -55,19 +55,19 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         Path storage = config.storage().toAbsolutePath().normalize();
         return new HostDiagnostics(
                 system.map(UnixOperatingSystemMXBean::getMaxFileDescriptorCount).orElse(0L),
-                system.map(HostDiagnosticsCollector::openFiles).orElse(0L),
+                system.map(HostDiagnosticsCollector::countOpenFiles).orElse(0L),
                 JavaRuntime.ofThisProcess(),
                 storage,
-                kind(storage),
-                certificates(),
-                logins(webConfig.state().config()),
-                Stream.concat(HeapFlagsCheck.withOtherWarnings(config).stream(), openAdminPort().stream())
+                fileSystemType(storage),
+                collectCertificates(),
+                toAuthenticationConfig(webConfig.state().config()),
+                Stream.concat(HeapFlagsCheck.allConfigWarnings(config).stream(), unsecuredAdminPortWarning().stream())
                         .toList(),
                 heap.describe(),
                 backups.map(ScheduledBackups::status));
     }
 
-    private Optional<String> openAdminPort() {
+    private Optional<String> unsecuredAdminPortWarning() {
         WebConfig web = webConfig.state().config();
         ListenAddress address = config.cluster().adminListenAddress();
         boolean hasUsers = !web.passwords().isEmpty() || web.verifiesClients();
@@ -79,14 +79,14 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 + " see docs/security.md#nodes-and-operators");
     }
 
-    static AuthenticationConfig logins(WebConfig web) {
+    static AuthenticationConfig toAuthenticationConfig(WebConfig web) {
         return new AuthenticationConfig(
                 List.copyOf(web.passwords().keySet()),
-                web.tls().filter(tls -> tls.clientAuth().asks()).isPresent(),
+                web.tls().filter(tls -> tls.clientAuth().requestsCertificate()).isPresent(),
                 web.verifiesClients());
     }
 
-    private static String kind(Path storage) {
+    private static String fileSystemType(Path storage) {
         try {
             return Files.getFileStore(storage).type();
         } catch (IOException e) {
@@ -99,42 +99,42 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
      * Describes the HTTP certificate in use, and the node and operator certificates on disk, which the node reloads
      * when they change.
      */
-    private List<HostDiagnostics.Certificate> certificates() {
+    private List<HostDiagnostics.Certificate> collectCertificates() {
         List<HostDiagnostics.Certificate> certificates = new ArrayList<>();
         Optional<TlsMaterial> web = webConfig.state().tls();
-        web.ifPresent(material -> certificates.add(certificate(
-                "clients", config.web().configFile().map(Path::toString).orElse(""), material.path(), "")));
-        config.cluster().tls().ifPresent(files -> read("nodes", files, certificates));
+        web.ifPresent(material -> certificates.add(describeCertificate(
+                "clients", config.web().configFile().map(Path::toString).orElse(""), material.certificateChain(), "")));
+        config.cluster().tls().ifPresent(files -> addCertificateFromFile("nodes", files, certificates));
         if (!config.cluster().adminTls().equals(config.cluster().tls())) {
-            config.cluster().adminTls().ifPresent(files -> read("operators", files, certificates));
+            config.cluster().adminTls().ifPresent(files -> addCertificateFromFile("operators", files, certificates));
         }
         return certificates;
     }
 
-    private void read(String use, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
+    private void addCertificateFromFile(String audience, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
         Path file = files.certificate();
         try {
-            CertificateChain path =
-                    CertificateChain.of(PemFiles.certificates(file), PemFiles.certificates(files.caCerts()));
+            CertificateChain chain =
+                    CertificateChain.of(PemFiles.readCertificates(file), PemFiles.readCertificates(files.caCerts()));
             String host = config.cluster().self().host();
-            boolean isForHost = Member.isLoopback(host) || AlternativeNames.isFor(path.leaf(), host);
-            certificates.add(certificate(use, file.toString(), path, isForHost ? "" : host));
+            boolean isForHost = Member.isLoopback(host) || AlternativeNames.isValidForHost(chain.leaf(), host);
+            certificates.add(describeCertificate(audience, file.toString(), chain, isForHost ? "" : host));
         } catch (IOException e) {
             logger.warn("cannot read the certificate in '{}': {}", file, e.getMessage());
         }
     }
 
-    private static HostDiagnostics.Certificate certificate(
-            String use, String file, CertificateChain path, String missingHost) {
+    private static HostDiagnostics.Certificate describeCertificate(
+            String audience, String file, CertificateChain chain, String missingHost) {
         return new HostDiagnostics.Certificate(
-                use, file, path.firstToExpire().getSubjectX500Principal().getName(), path.expiry(), missingHost);
+                audience, file, chain.firstToExpire().getSubjectX500Principal().getName(), chain.expiry(), missingHost);
     }
 
     /**
      * Returns the number of open file descriptors. Returns the limit if counting fails, because the JVM needs a free
      * descriptor to count them.
      */
-    private static long openFiles(UnixOperatingSystemMXBean system) {
+    private static long countOpenFiles(UnixOperatingSystemMXBean system) {
         try {
             return system.getOpenFileDescriptorCount();
         } catch (InternalError e) {

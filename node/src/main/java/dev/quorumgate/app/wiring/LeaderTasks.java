@@ -30,34 +30,34 @@ public final class LeaderTasks {
      * {@link EmptyLabelMerger}. The outcomes of their commands are logged and counted in metrics.
      */
     public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
-        Client leader = Client.operator(new Actor("(leader)", node.id().name()));
-        CommandLog counting =
-                (step, waited, isWanted) -> log.append(step, waited, isWanted).whenComplete((outcome, failure) -> {
+        Client leader = Client.forOperator(new Actor("(leader)", node.id().name()));
+        CommandLog countingLog =
+                (command, waited, isWanted) -> log.append(command, waited, isWanted).whenComplete((outcome, failure) -> {
                     if (outcome != null) {
-                        metrics.countExpired(step, outcome);
+                        metrics.recordExpired(command, outcome);
                     }
                 });
-        CommandAppender appender = new CommandAppender(counting);
+        CommandAppender appender = new CommandAppender(countingLog);
         Function<Command, CompletableFuture<Outcome>> append = command -> appender.append(leader, command);
         SingleThreadExecutor thread = new SingleThreadExecutor("expiry");
-        thread.every(Expirer.PAUSE_MILLIS, new Expirer(node::latest, append, () -> leads(node), System::nanoTime)::run);
-        thread.every(Expirer.PAUSE_MILLIS, new EmptyLabelMerger(node::latest, append, () -> leads(node))::run);
-        RunPruner pruner = new RunPruner(node::latest, append, () -> leads(node));
-        thread.every(RunPruner.PAUSE_MILLIS, () -> pruner.run(Instant.now()));
-        GaugeSumRecounter recounter = new GaugeSumRecounter(node::latest, append, () -> leads(node));
-        thread.every(GaugeSumRecounter.PAUSE_MILLIS, () -> recounter.run(Instant.now()));
+        thread.schedulePeriodically(Expirer.INTERVAL_MILLIS, new Expirer(node::latestView, append, () -> isLeader(node), System::nanoTime)::run);
+        thread.schedulePeriodically(Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
+        RunPruner pruner = new RunPruner(node::latestView, append, () -> isLeader(node));
+        thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(Instant.now()));
+        GaugeSumRecounter recounter = new GaugeSumRecounter(node::latestView, append, () -> isLeader(node));
+        thread.schedulePeriodically(GaugeSumRecounter.INTERVAL_MILLIS, () -> recounter.run(Instant.now()));
         return thread;
     }
 
-    public static SingleThreadExecutor startBacklogWatch(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
+    public static SingleThreadExecutor startBacklogResumer(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
         SingleThreadExecutor thread = new SingleThreadExecutor("backlog");
-        thread.every(
-                BacklogResumer.PAUSE_MILLIS,
-                new BacklogResumer(node::latest, log::append, () -> leads(node), quota)::run);
+        thread.schedulePeriodically(
+                BacklogResumer.INTERVAL_MILLIS,
+                new BacklogResumer(node::latestView, log::append, () -> isLeader(node), quota)::run);
         return thread;
     }
 
-    private static boolean leads(RaftNode node) {
+    private static boolean isLeader(RaftNode node) {
         return node.status()
                 .filter(status -> status.role() == RaftStatus.Role.LEADER)
                 .isPresent();

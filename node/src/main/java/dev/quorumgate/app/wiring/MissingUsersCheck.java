@@ -16,12 +16,12 @@ public final class MissingUsersCheck {
 
     private MissingUsersCheck() {}
 
-    public static void warn(String node, StateView view, WebConfigFile webConfig) {
+    public static void warnAboutLockouts(String node, StateView view, WebConfigFile webConfig) {
         AccessUserCheck.of(view.rules().document())
-                .problems(Map.of(
-                        node, HostDiagnosticsCollector.logins(webConfig.state().config())))
+                .findProblems(Map.of(
+                        node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig.state().config())))
                 .stream()
                 .filter(AccessUserCheck.Problem::locksOut)
-                .forEach(problem -> logger.warn("the access rules lock clients out: {}", problem.sentence()));
+                .forEach(problem -> logger.warn("the access rules lock clients out: {}", problem.formatMessage()));
     }
 }

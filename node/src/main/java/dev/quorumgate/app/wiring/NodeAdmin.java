@@ -50,16 +50,16 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     private final PeerClient peers;
     private final UnaryOperator<Boolean> drain;
     private final NodeAlarms alarms;
-    private final MemberReportCollector survey = new MemberReportCollector(this::reportWithRefusedPushes);
+    private final MemberReportCollector reportCollector = new MemberReportCollector(this::fetchReportWithRefusals);
 
     /**
      * Builds status reports, because the futures complete on network threads or the Raft apply thread, which must not
      * block.
      */
-    private final SingleThreadExecutor thread = new SingleThreadExecutor("node-admin");
+    private final SingleThreadExecutor reportExecutor = new SingleThreadExecutor("node-admin");
 
     /** Appends barrier entries on a separate thread, because appending may block and must not delay status reports. */
-    private final SingleThreadExecutor marking = new SingleThreadExecutor("node-marks");
+    private final SingleThreadExecutor barrierExecutor = new SingleThreadExecutor("node-marks");
 
     /**
      * Creates the local node's {@link ClusterAdmin}.
@@ -102,68 +102,68 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
      */
     @Override
     public ClusterConfiguration configuration() {
-        ClusterConfiguration now = node.configuration();
-        boolean isAlone = now.all().size() == 1 && now.isVoter(self().id());
-        return isAlone ? new ClusterConfiguration(now.index(), List.of(self()), List.of()) : now;
+        ClusterConfiguration current = node.configuration();
+        boolean isSingleNode = current.allMembers().size() == 1 && current.isVoter(self().id());
+        return isSingleNode ? new ClusterConfiguration(current.index(), List.of(self()), List.of()) : current;
     }
 
     @Override
-    public NodeReport report() {
-        return reporter.report();
+    public NodeReport localReport() {
+        return reporter.buildReport();
     }
 
     /** Returns this node's status report once the given log index has been applied or the timeout has expired. */
-    public CompletableFuture<NodeReport> reportAt(long appliedIndex, boolean withRefusedPushes, Duration timeout) {
-        CompletableFuture<Boolean> reached =
-                appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.reached(appliedIndex, timeout);
-        return reached.thenApplyAsync(
-                        any -> withRefusedPushes ? reporter.reportWithRefusedPushes() : reporter.report(), thread::run)
+    public CompletableFuture<NodeReport> reportWhenApplied(long appliedIndex, boolean withRefusedPushes, Duration timeout) {
+        CompletableFuture<Boolean> applied =
+                appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.awaitApplied(appliedIndex, timeout);
+        return applied.thenApplyAsync(
+                        unused -> withRefusedPushes ? reporter.buildReportWithRefusals() : reporter.buildReport(), reportExecutor::run)
                 .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new NodeException("it hangs while creating its status report; check its disk")));
     }
 
     @Override
-    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout) {
+    public CompletableFuture<NodeReport> fetchReport(Member member, long appliedIndex, Duration timeout) {
         if (isSelf(member)) {
-            return reportAt(appliedIndex, false, timeout);
+            return reportWhenApplied(appliedIndex, false, timeout);
         }
-        return peers.report(member, appliedIndex, timeout)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
+        return peers.fetchReport(member, appliedIndex, timeout)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toUnreachableError(member, failure)));
     }
 
     @Override
-    public CompletableFuture<ClusterView> survey() {
-        return survey.of(configuration());
+    public CompletableFuture<ClusterView> collectReports() {
+        return reportCollector.collect(configuration());
     }
 
-    private CompletableFuture<NodeReport> reportWithRefusedPushes(Member member, Duration timeout) {
+    private CompletableFuture<NodeReport> fetchReportWithRefusals(Member member, Duration timeout) {
         return isSelf(member)
-                ? reportAt(0, true, timeout)
-                : peers.reportWithRefusedPushes(member, timeout)
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(member, failure)));
+                ? reportWhenApplied(0, true, timeout)
+                : peers.fetchReportWithRefusals(member, timeout)
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toUnreachableError(member, failure)));
     }
 
     @Override
-    public CompletableFuture<Member> confirmedLeader(Duration timeout) {
-        return node.confirmedLeader(timeout).orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+    public CompletableFuture<Member> findConfirmedLeader(Duration timeout) {
+        return node.findConfirmedLeader(timeout).orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public CompletableFuture<Long> mark(Duration timeout) {
-        return confirmedLeader(timeout)
+    public CompletableFuture<Long> appendBarrier(Duration timeout) {
+        return findConfirmedLeader(timeout)
                 .thenComposeAsync(
                         leader -> {
-                            CompletableFuture<Long> mark = isSelf(leader) ? node.mark() : peers.mark(leader, timeout);
-                            return mark.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                            CompletableFuture<Long> barrier = isSelf(leader) ? node.appendBarrier() : peers.appendBarrier(leader, timeout);
+                            return barrier.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                                     .exceptionallyCompose(failure ->
-                                            CompletableFuture.failedFuture(notMarked(leader, Futures.cause(failure))));
+                                            CompletableFuture.failedFuture(toBarrierError(leader, Futures.unwrap(failure))));
                         },
-                        marking::run);
+                        barrierExecutor::run);
     }
 
-    private NodeException notMarked(Member leader, Throwable failure) {
-        return isOfOlderVersion(failure)
+    private NodeException toBarrierError(Member leader, Throwable failure) {
+        return isUnimplementedRpc(failure)
                 ? new NodeException("the leader, " + leader.name() + ", " + OLDER_VERSION)
                 : new NoQuorumException(
                         "nothing could be committed through the leader, " + leader.name() + ": "
@@ -173,12 +173,12 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     @Override
-    public Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException {
+    public Iterator<GroupDigest> fetchGroupDigests(Member member, long index, Duration timeout) throws IOException {
         return isSelf(member)
-                ? node.digests(index)
+                ? node.groupDigests(index)
                         .orElseThrow(
                                 () -> new IOException("this node has not retained its state at log index " + index))
-                : peers.digests(member, index, timeout);
+                : peers.fetchGroupDigests(member, index, timeout);
     }
 
     @Override
@@ -202,47 +202,47 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     @Override
-    public void sendComparison(Member member, boolean isSame, long index) {
+    public void sendVerificationResult(Member member, boolean isSame, long index) {
         if (isSelf(member)) {
-            alarms.compared(isSame, index);
+            alarms.onVerificationResult(isSame, index);
         } else {
-            Futures.whenDone(peers.sendComparison(member, isSame, index, COMPARISON_TIMEOUT), (report, failure) -> {
+            Futures.whenDone(peers.sendVerificationResult(member, isSame, index, COMPARISON_TIMEOUT), (report, failure) -> {
                 if (failure != null) {
                     logger.warn(
-                            "cannot send the result of the comparison to {}", member.name(), Futures.cause(failure));
+                            "cannot send the result of the comparison to {}", member.name(), Futures.unwrap(failure));
                 }
             });
         }
     }
 
     @Override
-    public boolean recheck(Alarm alarm, boolean dryRun) {
+    public boolean recheckAlarm(Alarm alarm, boolean dryRun) {
         return alarms.recheck(alarm, dryRun);
     }
 
     @Override
-    public CompletableFuture<Long> snapshot(Duration timeout) {
+    public CompletableFuture<Long> takeSnapshot(Duration timeout) {
         return node.takeSnapshot(timeout)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new NodeException(
-                        "could not take a snapshot: " + CallFailure.describe(Futures.cause(failure)))));
+                        "could not take a snapshot: " + CallFailure.describe(Futures.unwrap(failure)))));
     }
 
     @Override
     public void close() {
-        marking.close();
-        thread.close();
+        barrierExecutor.close();
+        reportExecutor.close();
     }
 
     private boolean isSelf(Member member) {
         return member.id().equals(self().id());
     }
 
-    private MemberUnreachableException silent(Member member, @Nullable Throwable failure) {
-        Throwable cause = Futures.cause(failure == null ? new IOException() : failure);
+    private MemberUnreachableException toUnreachableError(Member member, @Nullable Throwable failure) {
+        Throwable cause = Futures.unwrap(failure == null ? new IOException() : failure);
         return new MemberUnreachableException(
                 member.name(),
                 member.adminAddress(),
-                isOfOlderVersion(cause)
+                isUnimplementedRpc(cause)
                         ? "it " + OLDER_VERSION
                         : "no response from " + member.adminAddress() + ": " + CallFailure.describe(cause)
                                 + alarms.lastProblemOf(member)
@@ -250,7 +250,7 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
                                         .orElse(""));
     }
 
-    private static boolean isOfOlderVersion(Throwable failure) {
+    private static boolean isUnimplementedRpc(Throwable failure) {
         return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
     }
 }

@@ -51,21 +51,21 @@ import org.slf4j.LoggerFactory;
 public final class NodeAlarms implements PeerNotifications {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
-    private static final long FILES_MILLIS = 1000;
+    private static final long FILE_CHECK_MILLIS = 1000;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    private final String self;
-    private final AlarmRegistry board;
+    private final String nodeName;
+    private final AlarmRegistry registry;
     private final PushAdmission admission;
-    private final HeapUsage heapUse;
+    private final HeapUsage heapUsage;
     private final ForeignMembership foreignMembership;
     private final Supplier<Optional<String>> fileProblem;
     private final MemberReports reports = new MemberReports(System::nanoTime);
-    private final DiskSpaceMonitor disk;
-    private final HeapMonitor heap;
-    private final FsyncMonitor syncs;
-    private final LeaderMonitor leaders;
-    private final LeaderControlLoop round;
+    private final DiskSpaceMonitor diskMonitor;
+    private final HeapMonitor heapMonitor;
+    private final FsyncMonitor fsyncMonitor;
+    private final LeaderMonitor leaderMonitor;
+    private final LeaderControlLoop controlLoop;
 
     /**
      * Set after construction, because {@link NodeBackups}, which performs the check, also reports corruption to this
@@ -77,102 +77,102 @@ public final class NodeAlarms implements PeerNotifications {
      * Supplies the status of the certificate files and the web configuration file to the monitors.
      *
      * @param problem the reason why the files on disk cannot be loaded, or empty if they are valid
-     * @param certificateEnd the expiry time of the node-to-node certificate, or empty without TLS
+     * @param certificateExpiry the expiry time of the node-to-node certificate, or empty without TLS
      */
-    public record WatchedFiles(Supplier<Optional<String>> problem, Supplier<Optional<Instant>> certificateEnd) {}
+    public record MonitoredFiles(Supplier<Optional<String>> problem, Supplier<Optional<Instant>> certificateExpiry) {}
 
     /**
      * Starts all monitors.
      *
-     * @param watches registers each monitor as it starts, because the node may be stopped before the constructor
+     * @param monitors registers each monitor as it starts, because the node may be stopped before the constructor
      *     returns
      */
     public NodeAlarms(
             NodeConfig config,
-            NodeHealthState condition,
+            NodeHealthState healthState,
             RaftNode node,
             PeerClient peers,
-            WatchedFiles files,
+            MonitoredFiles files,
             Supervisor supervisor,
-            ShutdownHook termination,
-            Closer watches)
+            ShutdownHook shutdownHook,
+            Closer monitors)
             throws IOException {
-        self = node.id().name();
-        board = condition.board();
-        admission = condition.admission();
-        heapUse = condition.heapUse();
+        nodeName = node.id().name();
+        registry = healthState.alarmRegistry();
+        admission = healthState.pushAdmission();
+        heapUsage = healthState.heapUsage();
         foreignMembership = node.foreignMembership();
         fileProblem = files.problem();
 
-        DiskSpaceMonitor.Owner owner = ownerOf(node, admission, supervisor, termination);
-        disk = watches.opened(
+        DiskSpaceMonitor.NodeControl diskCallbacks = createDiskMonitorCallbacks(node, admission, supervisor, shutdownHook);
+        diskMonitor = monitors.register(
                 "disk watch",
-                DiskSpaceMonitor.start(self, config.storage(), config.storageReserveBytes(), board, owner));
-        accountFor(node, config, heapUse);
-        heap = watches.opened(
-                "heap watch", HeapMonitor.start(heapUse, readsOf(node, condition.readMemory()), self, board));
-        syncs = watches.opened("sync watch", FsyncMonitor.start(node::statistics, self, board));
-        leaders = new LeaderMonitor(node.id(), board, config.raft().electionTimeout(), System::nanoTime);
-        supervisor.readiness().askAboutHealth(leaders::unhealthyBecause);
+                DiskSpaceMonitor.start(nodeName, config.storage(), config.storageReserveBytes(), registry, diskCallbacks));
+        registerHeapConsumers(node, config, heapUsage);
+        heapMonitor = monitors.register(
+                "heap watch", HeapMonitor.start(heapUsage, createHeapMonitorCallbacks(node, healthState.readMemoryBudget()), nodeName, registry));
+        fsyncMonitor = monitors.register("sync watch", FsyncMonitor.start(node::statistics, nodeName, registry));
+        leaderMonitor = new LeaderMonitor(node.id(), registry, config.raft().electionTimeout(), System::nanoTime);
+        supervisor.readiness().setHealthCheck(leaderMonitor::unhealthyReason);
 
-        SingleThreadExecutor thread = watches.opened("leader's round", new SingleThreadExecutor("leader-round"));
-        ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), disk);
-        round = new LeaderControlLoop(cluster, board, admission, System::nanoTime, thread::run);
+        SingleThreadExecutor thread = monitors.register("leader's round", new SingleThreadExecutor("leader-round"));
+        ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), diskMonitor);
+        controlLoop = new LeaderControlLoop(cluster, registry, admission, System::nanoTime, thread::run);
         ReportPoller.Listener listener = (local, others, fresh) -> {
-            leaders.check(local, others);
-            return round.update(local, others, fresh);
+            leaderMonitor.check(local, others);
+            return controlLoop.onStatusUpdate(local, others, fresh);
         };
         ReportPoller poller = new ReportPoller(cluster, reports, listener, Clock.systemUTC(), thread::run);
-        condition.askMembersBy(poller::poll);
-        thread.every(ReportPoller.PERIOD_MILLIS, poller::poll);
+        healthState.setMemberPoller(poller::poll);
+        thread.schedulePeriodically(ReportPoller.PERIOD_MILLIS, poller::poll);
 
-        watches.opened("health watch", new HealthMonitor(node, reports, board, files.certificateEnd()).start());
-        watches.opened("config watch", new SingleThreadExecutor("config-watch")).every(FILES_MILLIS, this::checkFiles);
-        watches.opened("snapshot watch", new SingleThreadExecutor("snapshot-watch"))
-                .every(FILES_MILLIS, () -> node.findSnapshotDamage().ifPresent(this::damaged));
+        monitors.register("health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());
+        monitors.register("config watch", new SingleThreadExecutor("config-watch")).schedulePeriodically(FILE_CHECK_MILLIS, this::checkConfigFiles);
+        monitors.register("snapshot watch", new SingleThreadExecutor("snapshot-watch"))
+                .schedulePeriodically(FILE_CHECK_MILLIS, () -> node.findSnapshotCorruption().ifPresent(this::onSnapshotCorrupt));
     }
 
-    AlarmRegistry board() {
-        return board;
+    AlarmRegistry registry() {
+        return registry;
     }
 
-    public MemberReports reports() {
+    public MemberReports memberReports() {
         return reports;
     }
 
-    NodeReport.Heap heap() {
-        return heapUse.report();
+    NodeReport.Heap heapReport() {
+        return heapUsage.toReport();
     }
 
     /**
      * Returns why this node rejects pushes, either as the leader or because another cluster lists it as a member, or
      * empty if neither applies.
      */
-    Optional<String> refusesPushesBecause() {
-        return admission.refusesPushesBecause().or(foreignMembership::refusal);
+    Optional<String> pushRefusalReason() {
+        return admission.pushRejectionReason().or(foreignMembership::rejectionReason);
     }
 
     /** Returns the most recently measured disk space. */
-    public NodeReport.Disk disk() {
-        return disk.latest();
+    public NodeReport.Disk diskSpace() {
+        return diskMonitor.latestReading();
     }
 
     /**
      * Raises an alarm while a certificate or configuration file is invalid. The node keeps using the previously loaded
      * files, so the error would otherwise go unnoticed until the next startup fails.
      */
-    private void checkFiles() {
+    private void checkConfigFiles() {
         Optional<String> problem = fileProblem.get();
         if (problem.isPresent()) {
-            board.raise(Alarm.Kind.BAD_CONFIG, self, "correct this before the node restarts: " + problem.get());
+            registry.raise(Alarm.Kind.BAD_CONFIG, nodeName, "correct this before the node restarts: " + problem.get());
         } else {
-            board.clear(Alarm.Kind.BAD_CONFIG, self);
+            registry.clear(Alarm.Kind.BAD_CONFIG, nodeName);
         }
     }
 
     @Override
-    public void exits(NodeId member, String reason) {
-        reports.exits(member, reason);
+    public void onMemberExiting(NodeId member, String reason) {
+        reports.recordExit(member, reason);
     }
 
     /** Returns the last problem that another member has reported. */
@@ -181,29 +181,29 @@ public final class NodeAlarms implements PeerNotifications {
     }
 
     @Override
-    public void pushesRefused(boolean refused, long term) {
-        admission.receive(refused, term);
-        leaders.heardAnotherLeader();
+    public void onPushAdmissionDecision(boolean refused, long term) {
+        admission.recordLeaderDecision(refused, term);
+        leaderMonitor.recordOtherLeader();
     }
 
     @Override
-    public void leaderless(NodeId id) {
-        reports.askedWithoutLeader(id);
+    public void onLeaderlessMember(NodeId id) {
+        reports.recordLeaderlessPoll(id);
     }
 
     @Override
-    public void askedByAnotherCluster(String clusterId, String peerId) {
-        foreignMembership.record(clusterId, peerId);
+    public void onForeignClusterRequest(String clusterId, String peerId) {
+        foreignMembership.recordRequest(clusterId, peerId);
     }
 
     @Override
-    public void compared(boolean isSame, long index) {
+    public void onVerificationResult(boolean isSame, long index) {
         if (isSame) {
-            board.clear(Alarm.Kind.DIVERGED, self);
+            registry.clear(Alarm.Kind.DIVERGED, nodeName);
         } else {
-            board.raise(
+            registry.raise(
                     Alarm.Kind.DIVERGED,
-                    self,
+                    nodeName,
                     "at log index " + index
                             + " its data differs from the majority of the members; remove it from the load balancer,"
                             + " keep its data for analysis, and replace it: quorumgate member replace");
@@ -211,10 +211,10 @@ public final class NodeAlarms implements PeerNotifications {
     }
 
     /** Raises the CORRUPT alarm for a snapshot with corrupt files, which would make the next startup fail. */
-    public void damaged(String detail) {
-        board.raise(
+    public void onSnapshotCorrupt(String detail) {
+        registry.raise(
                 Alarm.Kind.CORRUPT,
-                self,
+                nodeName,
                 detail
                         + "; check the disk, and replace this member: quorumgate member replace. A single node may not"
                         + " start again, so first copy its groups to a new node: quorumgate import");
@@ -222,83 +222,83 @@ public final class NodeAlarms implements PeerNotifications {
 
     /** Returns whether an alarm's cause is resolved, and if so clears the alarm, except in a dry run. */
     boolean recheck(Alarm alarm, boolean dryRun) {
-        boolean isGone = switch (alarm.kind()) {
-            case NOSPACE -> disk.hasRoom();
-            case CLOCK_SKEW -> round.isClockRight(alarm.member());
+        boolean isResolved = switch (alarm.kind()) {
+            case NOSPACE -> diskMonitor.isReserveFree();
+            case CLOCK_SKEW -> controlLoop.isClockInSync(alarm.member());
             case CORRUPT -> snapshotCheck.getAsBoolean();
             case DIVERGED -> false; // decided by the next replica comparison
-            case SLOW_DISK -> syncs.isFine();
-            case NOMEMORY -> heap.hasRoom();
+            case SLOW_DISK -> fsyncMonitor.isLatencyAcceptable();
+            case NOMEMORY -> heapMonitor.hasHeadroom();
             case BAD_CONFIG -> fileProblem.get().isEmpty();
             case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // decided by the next periodic check
         };
-        if (isGone && !dryRun) {
-            board.clear(alarm.kind(), alarm.member());
+        if (isResolved && !dryRun) {
+            registry.clear(alarm.kind(), alarm.member());
         }
-        return isGone;
+        return isResolved;
     }
 
     /** Sets the function that checks whether the newest snapshot is readable. */
-    public void checkSnapshotsBy(BooleanSupplier check) {
+    public void setSnapshotCheck(BooleanSupplier check) {
         snapshotCheck = check;
     }
 
-    private static void accountFor(RaftNode node, NodeConfig config, HeapUsage heapUse) {
-        heapUse.addState(node::latest);
-        heapUse.limitTables(node::tableQuota);
-        heapUse.limitTables(
+    private static void registerHeapConsumers(RaftNode node, NodeConfig config, HeapUsage heapUsage) {
+        heapUsage.registerState(node::latestView);
+        heapUsage.limitTableQuota(node::tableQuota);
+        heapUsage.limitTableQuota(
                 () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
-        heapUse.add(HeapBudgets.Part.COMMANDS, node::heldBytes);
+        heapUsage.register(HeapBudgets.Component.COMMANDS, node::pendingCommandBytes);
     }
 
-    private static HeapMonitor.Reads readsOf(RaftNode node, ReadMemoryBudget readMemory) {
-        return new HeapMonitor.Reads() {
+    private static HeapMonitor.ReadPath createHeapMonitorCallbacks(RaftNode node, ReadMemoryBudget readMemory) {
+        return new HeapMonitor.ReadPath() {
             @Override
-            public void limitGrowth(long room) {
-                readMemory.cache().limitGrowth(room);
+            public void limitCacheGrowth(long headroom) {
+                readMemory.cache().limitGrowth(headroom);
             }
 
             @Override
-            public LongSupplier giveWay() {
-                return readMemory.giveWay(
-                        node.latest(),
-                        node.marked().map(view -> new ReadMemoryBudget.HeldView(view, node::forgetMarked)).stream()
+            public LongSupplier releaseMemory() {
+                return readMemory.releaseMemory(
+                        node.latestView(),
+                        node.barrierView().map(view -> new ReadMemoryBudget.RetainedView(view, node::releaseBarrierView)).stream()
                                 .toList());
             }
 
             @Override
             public CompletableFuture<Void> catchUp() {
-                return node.linearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
+                return node.readLinearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
             }
         };
     }
 
-    private static DiskSpaceMonitor.Owner ownerOf(
-            RaftNode node, PushAdmission admission, NodeFaults faults, ShutdownHook termination) {
-        return new DiskSpaceMonitor.Owner() {
+    private static DiskSpaceMonitor.NodeControl createDiskMonitorCallbacks(
+            RaftNode node, PushAdmission admission, NodeFaults faults, ShutdownHook shutdownHook) {
+        return new DiskSpaceMonitor.NodeControl() {
             @Override
-            public void shortenLog() {
-                Futures.whenDone(node.shortenLog(SNAPSHOT_TIMEOUT), (index, failure) -> {
+            public void compactLog() {
+                Futures.whenDone(node.compactLog(SNAPSHOT_TIMEOUT), (index, failure) -> {
                     if (failure == null) {
                         logger.atInfo().addKeyValue("index", index).log("deleted the log before the newest snapshot");
                     } else {
-                        logger.warn("cannot truncate the log", Futures.cause(failure));
+                        logger.warn("cannot truncate the log", Futures.unwrap(failure));
                     }
                 });
             }
 
             @Override
-            public boolean takesPushes() {
-                return node.status().flatMap(RaftStatus::leader).isPresent() && !admission.refusesPushes();
+            public boolean acceptsPushes() {
+                return node.status().flatMap(RaftStatus::leader).isPresent() && !admission.isRejectingPushes();
             }
 
             @Override
             public void stop(String reason) {
-                termination.askForLackOfSpace(reason);
+                shutdownHook.requestDiskFullShutdown(reason);
             }
 
             @Override
-            public void end(String reason) {
+            public void terminate(String reason) {
                 faults.report(NodeFaults.Fault.LOG_FAILED, reason);
             }
         };

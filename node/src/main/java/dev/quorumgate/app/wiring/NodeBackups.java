@@ -33,25 +33,25 @@ public final class NodeBackups implements BackupSource {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     /** Allows one snapshot check at a time, because each check reads the whole store. */
-    private final Semaphore check = new Semaphore(1);
+    private final Semaphore checkPermit = new Semaphore(1);
 
-    private final String node;
+    private final String nodeName;
     private final String version;
     private final RaftNode raft;
     private final Clock clock;
-    private final Consumer<String> damage;
+    private final Consumer<String> onCorruption;
 
-    public NodeBackups(String node, String version, RaftNode raft, Clock clock, Consumer<String> damage) {
-        this.node = node;
+    public NodeBackups(String nodeName, String version, RaftNode raft, Clock clock, Consumer<String> onCorruption) {
+        this.nodeName = nodeName;
         this.version = version;
         this.raft = raft;
         this.clock = clock;
-        this.damage = damage;
+        this.onCorruption = onCorruption;
     }
 
     /** Returns whether a current snapshot can be read completely. Returns false if another check is in progress. */
-    public boolean isReadable() {
-        if (!check.tryAcquire()) {
+    public boolean isSnapshotReadable() {
+        if (!checkPermit.tryAcquire()) {
             logger.info("a check of the newest snapshot is already in progress");
             return false;
         }
@@ -65,40 +65,40 @@ public final class NodeBackups implements BackupSource {
             Thread.currentThread().interrupt();
             return false;
         } finally {
-            check.release();
+            checkPermit.release();
         }
     }
 
     @Override
     public long writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException {
         if (!allowStale) {
-            awaitEverythingAcknowledged();
+            awaitAcknowledgedWrites();
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try (PinnedSnapshot snapshot = raft.pinSnapshot(SNAPSHOT_TIMEOUT, allowStale)) {
-            BackupWriter writer = new BackupWriter(out, manifest(snapshot));
+            BackupWriter writer = new BackupWriter(out, buildManifest(snapshot));
             RecordCursor records = snapshot.records();
             while (records.next()) {
-                writer.record(records.key(), records.value());
+                writer.addRecord(records.key(), records.value());
             }
             writer.finish();
             logger.atInfo()
-                    .addKeyValue("index", snapshot.about().position().appliedIndex())
-                    .addKeyValue("groups", snapshot.groups())
+                    .addKeyValue("index", snapshot.metadata().position().appliedIndex())
+                    .addKeyValue("groups", snapshot.groupCount())
                     .addKeyValue(
                             "millis",
-                            Duration.ofNanos(System.nanoTime() - begun).toMillis())
+                            Duration.ofNanos(System.nanoTime() - startNanos).toMillis())
                     .log("read a snapshot for a backup or a check");
-            return snapshot.groups();
+            return snapshot.groupCount();
         } catch (CorruptStoreException e) {
-            damage.accept(String.valueOf(e.getMessage()));
+            onCorruption.accept(String.valueOf(e.getMessage()));
             throw e;
         }
     }
 
-    private void awaitEverythingAcknowledged() throws NoQuorumException, InterruptedException {
+    private void awaitAcknowledgedWrites() throws NoQuorumException, InterruptedException {
         try {
-            raft.linearizable().get();
+            raft.readLinearizable().get();
         } catch (ExecutionException e) {
             String reason = e.getCause() == null
                     ? e.toString()
@@ -110,23 +110,23 @@ public final class NodeBackups implements BackupSource {
         }
     }
 
-    private BackupManifest manifest(PinnedSnapshot snapshot) {
-        ReadOnlyStore.About about = snapshot.about();
-        StateView.Position position = about.position();
+    private BackupManifest buildManifest(PinnedSnapshot snapshot) {
+        ReadOnlyStore.Metadata metadata = snapshot.metadata();
+        StateView.Position position = metadata.position();
         return new BackupManifest(
-                about.clusterId(),
-                node,
+                metadata.clusterId(),
+                nodeName,
                 new BackupManifest.Position(
-                        about.appliedTerm(),
+                        metadata.appliedTerm(),
                         position.appliedIndex(),
                         position.sequence(),
                         position.timeNanos(),
                         position.stateHash()),
-                snapshot.groups(),
-                snapshot.series(),
+                snapshot.groupCount(),
+                snapshot.seriesCount(),
                 clock.instant(),
                 version,
-                about.formatVersion(),
-                raft.configuration().all().stream().map(Member::toString).toList());
+                metadata.formatVersion(),
+                raft.configuration().allMembers().stream().map(Member::toString).toList());
     }
 }

@@ -14,47 +14,47 @@ import java.time.Clock;
  * at the cost of one late-bound callback. Thread-safe.
  */
 public final class NodeHealthState {
-    private final AlarmRegistry board;
-    private final HeapUsage heapUse;
-    private final ReadMemoryBudget readMemory;
-    private final PushAdmission admission;
-    private volatile Runnable poll = () -> {};
+    private final AlarmRegistry alarmRegistry;
+    private final HeapUsage heapUsage;
+    private final ReadMemoryBudget readMemoryBudget;
+    private final PushAdmission pushAdmission;
+    private volatile Runnable memberPoller = () -> {};
 
     public NodeHealthState(NodeConfig config, HeapBudgets heap, Clock clock) {
         // The leader must react to an alarm immediately, because another second of pushes could fill its heap or disk.
-        board = new AlarmRegistry(clock, this::askMembers);
-        heapUse = new HeapUsage(heap, config.otlp().senderBytes());
-        readMemory = new ReadMemoryBudget(heap);
-        admission =
-                new PushAdmission(config.trashBytes(), config.otlp().senderBytes(), heapUse::report, this::askMembers);
-        heapUse.add(HeapBudgets.Part.SCRAPE_CACHE, readMemory.cache()::bytes);
+        alarmRegistry = new AlarmRegistry(clock, this::pollMembers);
+        heapUsage = new HeapUsage(heap, config.otlp().senderBytes());
+        readMemoryBudget = new ReadMemoryBudget(heap);
+        pushAdmission =
+                new PushAdmission(config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, this::pollMembers);
+        heapUsage.register(HeapBudgets.Component.SCRAPE_CACHE, readMemoryBudget.cache()::heapBytes);
     }
 
-    public AlarmRegistry board() {
-        return board;
+    public AlarmRegistry alarmRegistry() {
+        return alarmRegistry;
     }
 
-    public HeapUsage heapUse() {
-        return heapUse;
+    public HeapUsage heapUsage() {
+        return heapUsage;
     }
 
-    public ReadMemoryBudget readMemory() {
-        return readMemory;
+    public ReadMemoryBudget readMemoryBudget() {
+        return readMemoryBudget;
     }
 
-    public PushAdmission admission() {
-        return admission;
+    public PushAdmission pushAdmission() {
+        return pushAdmission;
     }
 
     /**
      * Polls the other members for status reports now, instead of within a second. Does nothing until the monitors have
      * started.
      */
-    public void askMembers() {
-        poll.run();
+    public void pollMembers() {
+        memberPoller.run();
     }
 
-    void askMembersBy(Runnable poll) {
-        this.poll = poll;
+    void setMemberPoller(Runnable memberPoller) {
+        this.memberPoller = memberPoller;
     }
 }

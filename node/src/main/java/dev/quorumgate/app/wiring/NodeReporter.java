@@ -67,77 +67,77 @@ public final class NodeReporter {
         return readiness.stopPermission();
     }
 
-    NodeReport reportWithRefusedPushes() {
-        return report().withRefusedPushes(refusals.entries());
+    NodeReport buildReportWithRefusals() {
+        return buildReport().withRefusedPushes(refusals.entries());
     }
 
-    NodeReport report() {
+    NodeReport buildReport() {
         Optional<RaftStatus> status = node.status();
         Optional<ReplicationStatistics> statistics = node.statistics();
-        StateView view = node.latest();
+        StateView view = node.latestView();
         Instant now = clock.instant();
-        NodeReport.Disk disk = alarms.disk();
+        NodeReport.Disk disk = alarms.diskSpace();
         ClusterConfiguration configuration = node.configuration();
         dev.quorumgate.proto.admin.NodeReport.Builder report = dev.quorumgate.proto.admin.NodeReport.newBuilder()
-                .setMember(self.get().toMessage())
+                .setMember(self.get().toProto())
                 .setWebUrl(webUrl.get())
                 .setVersion(version)
-                .setRole(status.map(known -> role(known.role())).orElse(Role.SILENT))
+                .setRole(status.map(raftStatus -> toProtoRole(raftStatus.role())).orElse(Role.SILENT))
                 .setLeader(node.leader().map(leader -> leader.id().toString()).orElse(""))
                 .setTerm(status.map(RaftStatus::term).orElse(0L))
                 .setCommitIndex(status.map(RaftStatus::commitIndex).orElse(-1L))
                 .setAppliedIndex(view.position().appliedIndex())
                 .setSnapshotIndex(status.map(RaftStatus::snapshotIndex).orElse(-1L))
                 .setConfigurationIndex(configuration.index())
-                .addAllVoters(messages(configuration.voters()))
-                .addAllNonVoters(messages(configuration.nonVoters()))
+                .addAllVoters(toProtoAddresses(configuration.voters()))
+                .addAllNonVoters(toProtoAddresses(configuration.nonVoters()))
                 .setGroups(view.byKey().size())
                 .setSeries(view.pushedSeriesCount())
                 .setStoreBytes(statistics.map(ReplicationStatistics::storeBytes).orElse(0L))
-                .setLogBytes(node.logBytes())
+                .setLogBytes(node.logBytesSinceSnapshot())
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskTotalBytes(disk.totalBytes())
                 .setDiskReserveBytes(disk.reserveBytes())
                 .addAllAlarms(
-                        alarms.board().all().stream().map(Alarm::toMessage).toList())
+                        alarms.registry().activeAlarms().stream().map(Alarm::toProto).toList())
                 .setDrained(readiness.isDrained())
                 .setStopState(readiness.stopState())
-                .setUnreadyBecause(readiness.unreadyBecause().orElse(""))
-                .setImpairedBecause(node.participation().cause().orElse(""))
-                .addAllUnreachable(node.participation().unreachable().stream()
+                .setUnreadyBecause(readiness.notReadyReason().orElse(""))
+                .setImpairedBecause(node.fencingState().cause().orElse(""))
+                .addAllUnreachable(node.fencingState().unreachable().stream()
                         .map(NodeId::toString)
                         .toList())
-                .setSyncMillis(node.participation().syncLatency().toMillis())
+                .setSyncMillis(node.fencingState().syncLatency().toMillis())
                 .setElectionTimeoutMillis(node.settings().electionTimeout().toMillis())
                 .setTakingOver(readiness.isTakingOver())
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
                 .setLogFormatMax(LogFormat.NEWEST)
                 .setStoreFormatMax(GroupStore.FORMAT_VERSION)
-                .setHeapBytes(alarms.heap().plan().heapBytes())
-                .setHeapIsTight(alarms.heap().isTight())
+                .setHeapBytes(alarms.heapReport().budgets().heapBytes())
+                .setHeapIsTight(alarms.heapReport().isUnderPressure())
                 .setEntryBytesMax(node.entryBytesMax())
                 .addAllFollowers(
                         statistics.map(ReplicationStatistics::followers).orElse(List.of()))
                 .addAllWaiting(
-                        messages(node.waiting().stream().map(JoiningNode::node).toList()))
-                .addAllLeaderless(alarms.reports().snapshot(configuration, node.id()).stream()
+                        toProtoAddresses(node.joiningNodes().stream().map(JoiningNode::node).toList()))
+                .addAllLeaderless(alarms.memberReports().snapshot(configuration, node.id()).stream()
                         .filter(MemberStatus::isLeaderless)
                         .map(other -> other.member().id().toString())
                         .toList())
-                .setPushesRefusedBecause(alarms.refusesPushesBecause().orElse(""));
-        node.marked()
-                .ifPresent(marked -> report.setMarkedIndex(marked.position().appliedIndex())
-                        .setMarkedHash(marked.position().comparableHash())
-                        .setMarkedGroups(marked.byKey().size()));
+                .setPushesRefusedBecause(alarms.pushRefusalReason().orElse(""));
+        node.barrierView()
+                .ifPresent(barrierView -> report.setMarkedIndex(barrierView.position().appliedIndex())
+                        .setMarkedHash(barrierView.position().comparableHash())
+                        .setMarkedGroups(barrierView.byKey().size()));
         return new NodeReport(report.build());
     }
 
-    private static Role role(RaftStatus.Role role) {
+    private static Role toProtoRole(RaftStatus.Role role) {
         return role == RaftStatus.Role.NONE ? Role.SILENT : Role.valueOf(role.name());
     }
 
-    private static List<MemberAddress> messages(List<Member> members) {
-        return members.stream().map(Member::toMessage).toList();
+    private static List<MemberAddress> toProtoAddresses(List<Member> members) {
+        return members.stream().map(Member::toProto).toList();
     }
 }

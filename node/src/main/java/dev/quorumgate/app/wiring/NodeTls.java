@@ -18,18 +18,18 @@ import org.slf4j.LoggerFactory;
 public final class NodeTls implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(NodeTls.class);
 
-    private final List<ReloadingTls> all;
-    private final RpcTls rpc;
+    private final List<ReloadingTls> reloaders;
+    private final RpcTls rpcTls;
     private final ReloadingTls members;
     private final ReloadingTls operators;
 
     private NodeTls(ReloadingTls members, ReloadingTls operators) {
         this.members = members;
         this.operators = operators;
-        boolean isOne = members.equals(operators);
-        this.all = isOne ? List.of(members) : List.of(members, operators);
-        MutualTls ofMembers = members.managers();
-        this.rpc = new RpcTls(ofMembers, isOne ? ofMembers : operators.managers());
+        boolean isShared = members.equals(operators);
+        this.reloaders = isShared ? List.of(members) : List.of(members, operators);
+        MutualTls memberManagers = members.mutualTls();
+        this.rpcTls = new RpcTls(memberManagers, isShared ? memberManagers : operators.mutualTls());
     }
 
     /**
@@ -43,24 +43,24 @@ public final class NodeTls implements Closeable {
         }
         NodeConfig.TlsFiles files = flags.tls().get();
         ReloadingTls members =
-                opened("--cluster.tls-cert-file", files, flags.self().host());
+                loadCertificates("--cluster.tls-cert-file", files, flags.self().host());
         NodeConfig.TlsFiles adminFiles = flags.adminTls().orElse(files);
         ReloadingTls operators = adminFiles.equals(files)
                 ? members
-                : opened("--admin.tls-cert-file", adminFiles, flags.self().host());
+                : loadCertificates("--admin.tls-cert-file", adminFiles, flags.self().host());
         NodeTls tls = new NodeTls(members, operators);
-        tls.all.forEach(ReloadingTls::follow);
+        tls.reloaders.forEach(ReloadingTls::startWatching);
         return Optional.of(tls);
     }
 
-    private static ReloadingTls opened(String flag, NodeConfig.TlsFiles files, String host) throws IOException {
+    private static ReloadingTls loadCertificates(String flag, NodeConfig.TlsFiles files, String host) throws IOException {
         ReloadingTls tls;
         try {
             tls = ReloadingTls.open(new PemFiles(files.certificate(), files.key(), files.caCerts()));
         } catch (IOException e) {
             throw new IOException(flag + ": " + e.getMessage(), e);
         }
-        if (!tls.isFor(host)) {
+        if (!tls.isValidForHost(host)) {
             logger.warn(
                     "{}: the certificate in '{}' is not valid for '{}', this node's advertised host: other nodes will reject it",
                     flag,
@@ -71,32 +71,32 @@ public final class NodeTls implements Closeable {
     }
 
     /** Returns the expiry times of the certificates in use, keyed by audience: "nodes" or "operators". */
-    public Map<String, Instant> ends() {
+    public Map<String, Instant> certificateExpiries() {
         return Map.of("nodes", members.expiry(), "operators", operators.expiry());
     }
 
     /** Returns the expiry time of the node-to-node certificate. */
-    public Instant endForMembers() {
+    public Instant memberCertificateExpiry() {
         return members.expiry();
     }
 
     /** Returns why the certificate files on disk cannot be used, or empty if they are valid. */
-    public Optional<String> problem() {
-        return all.stream().map(ReloadingTls::problem).flatMap(Optional::stream).findFirst();
+    public Optional<String> certificateProblem() {
+        return reloaders.stream().map(ReloadingTls::reloadError).flatMap(Optional::stream).findFirst();
     }
 
     /** Returns the TLS configuration for connections between members. */
-    public MutualTls members() {
-        return rpc.members();
+    public MutualTls memberTls() {
+        return rpcTls.members();
     }
 
     /** Returns the TLS configuration for the admin port, and for calls to other members' admin ports. */
-    public RpcTls rpc() {
-        return rpc;
+    public RpcTls rpcTls() {
+        return rpcTls;
     }
 
     @Override
     public void close() {
-        all.forEach(ReloadingTls::close);
+        reloaders.forEach(ReloadingTls::close);
     }
 }

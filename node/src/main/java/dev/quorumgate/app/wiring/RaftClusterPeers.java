@@ -30,7 +30,7 @@ final class RaftClusterPeers implements ClusterPeers {
     }
 
     @Override
-    public LocalState local() {
+    public LocalState localState() {
         return new LocalState(
                 node.id(),
                 node.configuration(),
@@ -40,18 +40,18 @@ final class RaftClusterPeers implements ClusterPeers {
                         .map(RaftStatus::term)
                         .orElse(0L),
                 readiness.isDrained(),
-                node.participation().isAside(),
-                node.recordedFormat(),
+                node.fencingState().isFenced(),
+                node.recordedLogFormat(),
                 Duration.between(
                         Instant.now(),
-                        Instant.EPOCH.plusNanos(node.latest().position().timeNanos())),
+                        Instant.EPOCH.plusNanos(node.latestView().position().timeNanos())),
                 node.tableQuota(),
-                disk.latest());
+                disk.latestReading());
     }
 
     @Override
-    public void recordFormat() {
-        node.recordFormat();
+    public void recordLogFormat() {
+        node.recordLogFormat();
     }
 
     @Override
@@ -60,9 +60,9 @@ final class RaftClusterPeers implements ClusterPeers {
     }
 
     @Override
-    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
-        boolean needsLeader = node.leader().isEmpty() && !node.participation().isAside();
-        return peers.reportToLeader(
+    public CompletableFuture<NodeReport> requestReport(Member member, boolean pushesRefused, long term, Duration timeout) {
+        boolean needsLeader = node.leader().isEmpty() && !node.fencingState().isFenced();
+        return peers.pollReport(
                 member, pushesRefused, term, needsLeader ? Optional.of(node.id()) : Optional.empty(), timeout);
     }
 }

@@ -40,8 +40,8 @@ public final class ScheduledBackups {
     private static final Logger logger = LoggerFactory.getLogger(ScheduledBackups.class);
 
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(5);
-    private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
-    private static final Duration ATTEMPT_MAX = Duration.ofMinutes(10);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+    private static final Duration STALL_THRESHOLD = Duration.ofMinutes(10);
 
     private final NodeConfig config;
     private final NodeConfig.Backups settings;
@@ -52,10 +52,10 @@ public final class ScheduledBackups {
     private final LongSupplier nanoTime;
 
     /** Rate-limits backup attempts, even if the wall clock jumps back and forth. */
-    private long pausedUntilNanos;
+    private long nextAttemptNanos;
 
     private volatile OptionalLong busySinceNanos = OptionalLong.empty();
-    private volatile Optional<Path> newest = Optional.empty();
+    private volatile Optional<Path> newestFile = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
 
     public ScheduledBackups(
@@ -72,7 +72,7 @@ public final class ScheduledBackups {
         this.lastBackup = lastBackup;
         this.clock = clock;
         this.nanoTime = nanoTime;
-        this.pausedUntilNanos = nanoTime.getAsLong();
+        this.nextAttemptNanos = nanoTime.getAsLong();
     }
 
     /** Starts the schedule. The node must have caught up with its cluster. */
@@ -80,46 +80,46 @@ public final class ScheduledBackups {
         BackupDirectory directory = new BackupDirectory(
                 settings.directory(), identity.node(), identity.clusterId() + identity.incarnation());
         SingleThreadExecutor worker = new SingleThreadExecutor("backups");
-        worker.run(() -> check(directory));
-        worker.every(atMostHalfAnInterval(CHECK_PERIOD).toMillis(), () -> check(directory));
-        SingleThreadExecutor watch = new SingleThreadExecutor("backup-watch");
-        watch.every(ATTEMPT_MAX.toMillis() / 2, () -> stall().ifPresent(this::log));
+        worker.run(() -> backUpIfDue(directory));
+        worker.schedulePeriodically(capAtHalfInterval(CHECK_PERIOD).toMillis(), () -> backUpIfDue(directory));
+        SingleThreadExecutor stallMonitor = new SingleThreadExecutor("backup-watch");
+        stallMonitor.schedulePeriodically(STALL_THRESHOLD.toMillis() / 2, () -> describeStalledAttempt().ifPresent(this::logFailure));
         return () -> {
             worker.close();
-            watch.close();
+            stallMonitor.close();
         };
     }
 
     /** Returns the backup status without accessing the backup directory. Safe to call from any thread. */
     public BackupStatus status() {
-        return new BackupStatus(settings.directory(), settings.interval(), newest, stall().or(() -> failure));
+        return new BackupStatus(settings.directory(), settings.interval(), newestFile, describeStalledAttempt().or(() -> failure));
     }
 
-    private Optional<String> stall() {
+    private Optional<String> describeStalledAttempt() {
         OptionalLong since = busySinceNanos;
-        return since.isPresent() && nanoTime.getAsLong() - since.getAsLong() > ATTEMPT_MAX.toNanos()
-                ? Optional.of("an attempt has not finished within " + Quantities.shortText(ATTEMPT_MAX)
+        return since.isPresent() && nanoTime.getAsLong() - since.getAsLong() > STALL_THRESHOLD.toNanos()
+                ? Optional.of("an attempt has not finished within " + Quantities.formatShortDuration(STALL_THRESHOLD)
                         + "; the mount may be unresponsive")
                 : Optional.empty();
     }
 
-    void check(BackupDirectory directory) {
+    void backUpIfDue(BackupDirectory directory) {
         busySinceNanos = OptionalLong.of(nanoTime.getAsLong());
         try {
             List<BackupDirectory.Entry> entries = directory.list();
-            newest = entries.stream().findFirst().map(BackupDirectory.Entry::file);
+            newestFile = entries.stream().findFirst().map(BackupDirectory.Entry::file);
             if (!isDue(entries)) {
                 failure = Optional.empty();
-            } else if ((entries.isEmpty() && failure.isEmpty()) || nanoTime.getAsLong() - pausedUntilNanos >= 0) {
-                take(directory);
+            } else if ((entries.isEmpty() && failure.isEmpty()) || nanoTime.getAsLong() - nextAttemptNanos >= 0) {
+                takeBackup(directory);
                 failure = Optional.empty();
             }
         } catch (IOException e) {
-            fail(FileFailure.describe(e));
+            recordFailure(FileFailure.describe(e));
         } catch (NoQuorumException e) {
-            fail("no quorum confirms that this node is up to date");
+            recordFailure("no quorum confirms that this node is up to date");
         } catch (NodeException | RuntimeException | OutOfMemoryError e) {
-            fail(e.toString());
+            recordFailure(e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -136,23 +136,23 @@ public final class ScheduledBackups {
         return entries.stream()
                 .filter(entry -> !(needsGroups && entry.isEmpty()))
                 .findFirst()
-                .map(entry -> Duration.between(entry.taken(), clock.get()))
+                .map(entry -> Duration.between(entry.takenAt(), clock.get()))
                 .map(age -> age.isNegative() || age.compareTo(settings.interval()) >= 0)
                 .orElse(true);
     }
 
-    private void take(BackupDirectory directory) throws IOException, NodeException, InterruptedException {
-        Instant begun = clock.get();
-        pause(atMostHalfAnInterval(RETRY_PAUSE));
+    private void takeBackup(BackupDirectory directory) throws IOException, NodeException, InterruptedException {
+        Instant startedAt = clock.get();
+        delayNextAttempt(capAtHalfInterval(RETRY_DELAY));
         try {
-            directory.prune(settings.keep()); // lets a lower --backup.keep free space in a full directory
+            directory.prune(settings.keepCount()); // lets a lower --backup.keep free space in a full directory
         } catch (IOException e) {
             logger.debug("cannot delete an old backup; retrying after the new backup", e);
         }
         try {
-            try (FileChannel file = directory.begin()) {
+            try (FileChannel file = directory.createPartialFile()) {
                 source.writeTo(
-                        DiskReserveGuard.around(
+                        DiskReserveGuard.wrapIfSameDisk(
                                 Channels.newOutputStream(file),
                                 settings.directory(),
                                 config.storage(),
@@ -160,43 +160,43 @@ public final class ScheduledBackups {
                         false);
                 file.force(true);
             }
-            BackupFile.Facts facts = BackupFile.inspect(directory.partial());
-            long groups = facts.manifest().groups();
-            Path file = directory.publish(begun, groups == 0);
-            newest = Optional.of(file);
-            lastBackup.record(begun);
-            pause(groups == 0 ? Duration.ZERO : settings.interval().dividedBy(2));
+            BackupFile.Metadata summary = BackupFile.inspect(directory.partialFile());
+            long groups = summary.manifest().groups();
+            Path file = directory.publish(startedAt, groups == 0);
+            newestFile = Optional.of(file);
+            lastBackup.record(startedAt);
+            delayNextAttempt(groups == 0 ? Duration.ZERO : settings.interval().dividedBy(2));
             logger.atInfo()
                     .addKeyValue("file", file.toString())
                     .addKeyValue("groups", groups)
-                    .addKeyValue("bytes", facts.bytes())
+                    .addKeyValue("bytes", summary.bytes())
                     .log("took and verified a scheduled backup");
         } finally {
-            Files.deleteIfExists(directory.partial());
+            Files.deleteIfExists(directory.partialFile());
         }
-        directory.prune(settings.keep());
+        directory.prune(settings.keepCount());
     }
 
-    private void pause(Duration time) {
-        pausedUntilNanos = nanoTime.getAsLong() + time.toNanos();
+    private void delayNextAttempt(Duration duration) {
+        nextAttemptNanos = nanoTime.getAsLong() + duration.toNanos();
     }
 
-    private Duration atMostHalfAnInterval(Duration time) {
-        return Collections.min(List.of(time, settings.interval().dividedBy(2)));
+    private Duration capAtHalfInterval(Duration duration) {
+        return Collections.min(List.of(duration, settings.interval().dividedBy(2)));
     }
 
-    private void fail(String cause) {
+    private void recordFailure(String cause) {
         // Retry soon, because the directory may become available again without its files.
-        if (pausedUntilNanos - nanoTime.getAsLong() > RETRY_PAUSE.toNanos()) {
-            pause(Duration.ZERO);
+        if (nextAttemptNanos - nanoTime.getAsLong() > RETRY_DELAY.toNanos()) {
+            delayNextAttempt(Duration.ZERO);
         }
         if (!failure.equals(Optional.of(cause))) {
-            log(cause);
+            logFailure(cause);
         }
         failure = Optional.of(cause);
     }
 
-    private void log(String cause) {
+    private void logFailure(String cause) {
         logger.error("cannot take a scheduled backup in '{}': {}", settings.directory(), cause);
     }
 }

@@ -21,52 +21,52 @@ public final class AlarmRegistry {
             Comparator.comparing(Alarm::member).thenComparing(Alarm::kind);
 
     private final Clock clock;
-    private final Runnable announce;
+    private final Runnable onNewAlarm;
 
-    private volatile List<Alarm> raised = List.of();
+    private volatile List<Alarm> activeAlarms = List.of();
 
     /**
      * Creates an empty registry.
      *
      * @param clock the source of alarm timestamps
-     * @param announce the callback for each new alarm, which must not block
+     * @param onNewAlarm the callback for each new alarm, which must not block
      */
-    public AlarmRegistry(Clock clock, Runnable announce) {
-        this.announce = announce;
+    public AlarmRegistry(Clock clock, Runnable onNewAlarm) {
+        this.onNewAlarm = onNewAlarm;
         this.clock = clock;
     }
 
     /** Returns the active alarms, sorted by member and kind. */
-    public List<Alarm> all() {
-        return raised;
+    public List<Alarm> activeAlarms() {
+        return activeAlarms;
     }
 
-    public boolean has(Alarm.Kind kind, String member) {
-        return raised.stream().anyMatch(isOf(kind, member));
+    public boolean isRaised(Alarm.Kind kind, String member) {
+        return activeAlarms.stream().anyMatch(matchesKindAndMember(kind, member));
     }
 
     /** Raises an alarm, or updates its message if the alarm is already active. */
     public synchronized void raise(Alarm.Kind kind, String member, String detail) {
-        Optional<Alarm> known = raised.stream().filter(isOf(kind, member)).findFirst();
-        Alarm alarm = new Alarm(kind, member, known.map(Alarm::since).orElseGet(clock::instant), detail);
-        List<Alarm> next = new ArrayList<>(raised);
-        next.removeIf(isOf(kind, member));
-        next.add(alarm);
-        next.sort(ORDER);
-        raised = List.copyOf(next);
-        if (known.isEmpty()) {
+        Optional<Alarm> existing = activeAlarms.stream().filter(matchesKindAndMember(kind, member)).findFirst();
+        Alarm alarm = new Alarm(kind, member, existing.map(Alarm::since).orElseGet(clock::instant), detail);
+        List<Alarm> updated = new ArrayList<>(activeAlarms);
+        updated.removeIf(matchesKindAndMember(kind, member));
+        updated.add(alarm);
+        updated.sort(ORDER);
+        activeAlarms = List.copyOf(updated);
+        if (existing.isEmpty()) {
             logger.atError()
                     .addKeyValue("alarm", kind)
                     .addKeyValue("member", member)
                     .log(detail);
-            announce.run();
+            onNewAlarm.run();
         }
     }
 
     /** Clears the member's alarm of the given kind, if the alarm is active. */
     public synchronized void clear(Alarm.Kind kind, String member) {
-        if (has(kind, member)) {
-            raised = raised.stream().filter(isOf(kind, member).negate()).toList();
+        if (isRaised(kind, member)) {
+            activeAlarms = activeAlarms.stream().filter(matchesKindAndMember(kind, member).negate()).toList();
             logger.atInfo()
                     .addKeyValue("alarm", kind)
                     .addKeyValue("member", member)
@@ -74,7 +74,7 @@ public final class AlarmRegistry {
         }
     }
 
-    private static Predicate<Alarm> isOf(Alarm.Kind kind, String member) {
+    private static Predicate<Alarm> matchesKindAndMember(Alarm.Kind kind, String member) {
         return alarm -> alarm.kind() == kind && alarm.member().equals(member);
     }
 }

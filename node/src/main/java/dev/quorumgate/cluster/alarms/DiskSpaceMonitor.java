@@ -31,71 +31,71 @@ public final class DiskSpaceMonitor implements Closeable {
 
     private static final long CHECK_MILLIS = 250;
 
-    /** The check interval while free space exceeds three times the disk reserve by {@link #PLENTY_BYTES}. */
-    private static final long RELAXED_MILLIS = 1000;
+    /** The check interval while free space exceeds three times the disk reserve by {@link #AMPLE_BYTES}. */
+    private static final long IDLE_CHECK_MILLIS = 1000;
 
-    private static final long PLENTY_BYTES = 4L << 30;
+    private static final long AMPLE_BYTES = 4L << 30;
     private static final String REMEDY = "free some space, use a larger disk, or set a smaller --storage.reserve";
 
     /**
      * The number of consecutive critically low readings before shutdown. The delay lets the leader start rejecting
      * pushes, so that no node stops unnecessarily. A new leader needs three seconds to detect unresponsive members.
      */
-    private static final int CHECKS_AT_THE_FLOOR = 16;
+    private static final int CHECKS_BEFORE_SHUTDOWN = 16;
 
     /**
      * The number of low readings before the Raft log is compacted. A program that fills the disk very quickly would
      * leave no space for the compaction.
      */
-    private static final int CHECKS_WHEN_SHORT = 2;
+    private static final int CHECKS_BEFORE_COMPACTION = 2;
 
     /** The number of checks between attempts to compact the Raft log (30 seconds). */
-    private static final int CHECKS_UNTIL_AGAIN = 120;
+    private static final int CHECKS_BETWEEN_COMPACTIONS = 120;
 
     /**
      * The number of readings with enough free space before the alarm is cleared, because space is rarely freed all at
      * once.
      */
-    private static final int CHECKS_WITH_ROOM = 4;
+    private static final int CHECKS_BEFORE_CLEARING = 4;
 
-    private final Supplier<Room> room;
+    private final Supplier<DirectorySpace> spaceReader;
     private final String self;
-    private final AlarmRegistry board;
-    private final Owner owner;
+    private final AlarmRegistry alarms;
+    private final NodeControl node;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("disk-watch");
 
-    private volatile Room latest;
-    private int looksShort;
-    private int looksAtTheFloor;
-    private int looksWithRoom;
+    private volatile DirectorySpace latest;
+    private int lowReadings;
+    private int criticalReadings;
+    private int goodReadings;
     private boolean isStopping;
 
-    private boolean isBlind;
+    private boolean lastReadFailed;
 
     /** A directory and the space on its disk. */
-    record Room(Path directory, NodeReport.Disk disk) {}
+    record DirectorySpace(Path directory, NodeReport.Disk disk) {}
 
     /** The node operations that the disk space monitor needs. Called on the monitor thread. */
-    public interface Owner {
+    public interface NodeControl {
         /** Starts compacting the Raft log as far as possible. */
-        void shortenLog();
+        void compactLog();
 
         /** Returns whether the cluster currently accepts pushes, as far as this node knows. */
-        boolean takesPushes();
+        boolean acceptsPushes();
 
         /** Shuts the node down cleanly. */
         void stop(String reason);
 
         /** Terminates the node immediately, so that it acknowledges no data that would be missing after a restart. */
-        void end(String reason);
+        void terminate(String reason);
     }
 
-    DiskSpaceMonitor(Supplier<Room> room, String self, AlarmRegistry board, Owner owner) {
-        this.room = room;
+    DiskSpaceMonitor(Supplier<DirectorySpace> spaceReader, String self, AlarmRegistry alarms, NodeControl node) {
+        this.spaceReader = spaceReader;
         this.self = self;
-        this.board = board;
-        this.owner = owner;
-        this.latest = room.get();
+        this.alarms = alarms;
+        this.node = node;
+        this.latest = spaceReader.get();
     }
 
     /**
@@ -104,13 +104,13 @@ public final class DiskSpaceMonitor implements Closeable {
      * @param self the name of this node
      * @throws IOException if the free space cannot be read
      */
-    public static DiskSpaceMonitor start(String self, Path storage, long reserveBytes, AlarmRegistry board, Owner owner)
+    public static DiskSpaceMonitor start(String self, Path storage, long reserveBytes, AlarmRegistry alarms, NodeControl node)
             throws IOException {
-        Map<Path, FileStore> disks = disks(storage);
-        DiskSpaceMonitor watch = new DiskSpaceMonitor(() -> tightest(disks, reserveBytes), self, board, owner);
-        watch.check();
-        watch.thread.every(watch::periodMillis, watch::check);
-        return watch;
+        Map<Path, FileStore> disks = findFileStores(storage);
+        DiskSpaceMonitor monitor = new DiskSpaceMonitor(() -> findLeastFreeSpace(disks, reserveBytes), self, alarms, node);
+        monitor.check();
+        monitor.thread.schedulePeriodically(monitor::periodMillis, monitor::check);
+        return monitor;
     }
 
     /**
@@ -118,20 +118,20 @@ public final class DiskSpaceMonitor implements Closeable {
      *
      * @throws IOException if too little space is free; the message includes the remedy
      */
-    public static void requireRoom(Path storage, long reserveBytes) throws IOException {
-        Room room = tightest(disks(storage), reserveBytes);
-        if (isAtTheFloor(room.disk)) {
-            throw new IOException(tooLittle(room) + "; " + REMEDY + ", then start this node again");
+    public static void requireFreeSpace(Path storage, long reserveBytes) throws IOException {
+        DirectorySpace space = findLeastFreeSpace(findFileStores(storage), reserveBytes);
+        if (isCriticallyLow(space.disk)) {
+            throw new IOException(formatLowSpaceMessage(space) + "; " + REMEDY + ", then start this node again");
         }
     }
 
     /** Returns whether at least {@code --storage.reserve} bytes are free. Thread-safe. */
-    public boolean hasRoom() {
-        return !hasLessThan(1, 1, room.get().disk);
+    public boolean isReserveFree() {
+        return !isBelowReserveFraction(1, 1, spaceReader.get().disk);
     }
 
     /** Returns the disk space measured by the latest check. */
-    public NodeReport.Disk latest() {
+    public NodeReport.Disk latestReading() {
         return latest.disk;
     }
 
@@ -144,25 +144,25 @@ public final class DiskSpaceMonitor implements Closeable {
      * Reads the free space and acts on it. Not thread-safe: after startup, only the monitor thread calls this method.
      */
     void check() {
-        Room now;
+        DirectorySpace space;
         try {
-            now = room.get();
-            isBlind = false;
+            space = spaceReader.get();
+            lastReadFailed = false;
         } catch (UncheckedIOException e) {
-            if (!isBlind) {
+            if (!lastReadFailed) {
                 logger.error("cannot read the free disk space of '{}'", latest.directory, e);
             }
-            if (isBlind && Files.notExists(latest.directory) && !isStopping) {
+            if (lastReadFailed && Files.notExists(latest.directory) && !isStopping) {
                 isStopping = true;
-                owner.end("the data directory '" + latest.directory + "' was deleted while this node was running");
+                node.terminate("the data directory '" + latest.directory + "' was deleted while this node was running");
             }
-            isBlind = true;
+            lastReadFailed = true;
             return; // components that use the disk will detect the failure
         }
-        latest = now;
-        shortenLog(now);
-        watchReserve(now);
-        watchFloor(now);
+        latest = space;
+        compactLogIfSpaceIsLow(space);
+        updateAlarm(space);
+        stopIfCriticallyLow(space);
     }
 
     /**
@@ -170,82 +170,82 @@ public final class DiskSpaceMonitor implements Closeable {
      * requests stays idle.
      */
     long periodMillis() {
-        boolean hasPlenty = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= PLENTY_BYTES;
-        return hasPlenty && !isBlind && !board.has(Alarm.Kind.NOSPACE, self) ? RELAXED_MILLIS : CHECK_MILLIS;
+        boolean hasAmpleSpace = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= AMPLE_BYTES;
+        return hasAmpleSpace && !lastReadFailed && !alarms.isRaised(Alarm.Kind.NOSPACE, self) ? IDLE_CHECK_MILLIS : CHECK_MILLIS;
     }
 
-    private void shortenLog(Room room) {
-        NodeReport.Disk now = room.disk;
-        if (hasLessThan(1, 2, now)) {
+    private void compactLogIfSpaceIsLow(DirectorySpace space) {
+        NodeReport.Disk disk = space.disk;
+        if (isBelowReserveFraction(1, 2, disk)) {
             return; // compaction temporarily needs extra space
         }
-        if (hasLessThan(2, 1, now)) {
-            looksShort++;
-            if (looksShort == CHECKS_WHEN_SHORT) {
+        if (isBelowReserveFraction(2, 1, disk)) {
+            lowReadings++;
+            if (lowReadings == CHECKS_BEFORE_COMPACTION) {
                 logger.atWarn()
-                        .addKeyValue("free", ByteCount.text(now.freeBytes()))
-                        .addKeyValue("reserve", ByteCount.text(now.reserveBytes()))
-                        .log("disk space is low for '{}'; the Raft log is kept as short as possible", room.directory);
+                        .addKeyValue("free", ByteCount.format(disk.freeBytes()))
+                        .addKeyValue("reserve", ByteCount.format(disk.reserveBytes()))
+                        .log("disk space is low for '{}'; the Raft log is kept as short as possible", space.directory);
             }
-            if (looksShort % CHECKS_UNTIL_AGAIN == CHECKS_WHEN_SHORT) {
-                owner.shortenLog();
+            if (lowReadings % CHECKS_BETWEEN_COMPACTIONS == CHECKS_BEFORE_COMPACTION) {
+                node.compactLog();
             }
-        } else if (!hasLessThan(3, 1, now)) {
-            looksShort = 0;
+        } else if (!isBelowReserveFraction(3, 1, disk)) {
+            lowReadings = 0;
         }
     }
 
-    private void watchReserve(Room now) {
-        if (hasLessThan(1, 1, now.disk)) {
-            looksWithRoom = 0;
-            board.raise(
+    private void updateAlarm(DirectorySpace space) {
+        if (isBelowReserveFraction(1, 1, space.disk)) {
+            goodReadings = 0;
+            alarms.raise(
                     Alarm.Kind.NOSPACE,
                     self,
-                    tooLittle(now) + "; " + REMEDY
+                    formatLowSpaceMessage(space) + "; " + REMEDY
                             + ". Pushes are rejected while too few members have free disk space");
-        } else if (hasLessThan(3, 2, now.disk)) {
-            looksWithRoom = 0; // otherwise the alarm would flap
-        } else if (++looksWithRoom >= CHECKS_WITH_ROOM) {
-            board.clear(Alarm.Kind.NOSPACE, self);
+        } else if (isBelowReserveFraction(3, 2, space.disk)) {
+            goodReadings = 0; // otherwise the alarm would flap
+        } else if (++goodReadings >= CHECKS_BEFORE_CLEARING) {
+            alarms.clear(Alarm.Kind.NOSPACE, self);
         }
     }
 
-    private void watchFloor(Room now) {
-        looksAtTheFloor = isAtTheFloor(now.disk) && owner.takesPushes() ? looksAtTheFloor + 1 : 0;
-        if (looksAtTheFloor == CHECKS_AT_THE_FLOOR && !isStopping) {
+    private void stopIfCriticallyLow(DirectorySpace space) {
+        criticalReadings = isCriticallyLow(space.disk) && node.acceptsPushes() ? criticalReadings + 1 : 0;
+        if (criticalReadings == CHECKS_BEFORE_SHUTDOWN && !isStopping) {
             isStopping = true;
-            owner.stop(tooLittle(now) + "; " + REMEDY + ", then start this node again");
+            node.stop(formatLowSpaceMessage(space) + "; " + REMEDY + ", then start this node again");
         }
     }
 
     /** Returns whether so little space is free that further writes could soon prevent even a clean shutdown. */
-    private static boolean isAtTheFloor(NodeReport.Disk disk) {
-        return hasLessThan(1, 4, disk);
+    private static boolean isCriticallyLow(NodeReport.Disk disk) {
+        return isBelowReserveFraction(1, 4, disk);
     }
 
     /** Returns whether the free space is below the given fraction of the disk reserve. */
-    private static boolean hasLessThan(int parts, int of, NodeReport.Disk disk) {
-        return disk.freeBytes() * of < disk.reserveBytes() * parts;
+    private static boolean isBelowReserveFraction(int numerator, int denominator, NodeReport.Disk disk) {
+        return disk.freeBytes() * denominator < disk.reserveBytes() * numerator;
     }
 
     /** Returns the file store of the data directory, and that of the Raft log if the log is on a separate disk. */
-    private static Map<Path, FileStore> disks(Path storage) throws IOException {
+    private static Map<Path, FileStore> findFileStores(Path storage) throws IOException {
         Map<Path, FileStore> disks = new TreeMap<>(Map.of(storage, Files.getFileStore(storage)));
-        Path log = DataLayout.raft(storage);
+        Path log = DataLayout.raftDirectory(storage);
         if (Files.exists(log) && !disks.containsValue(Files.getFileStore(log))) {
             disks.put(log, Files.getFileStore(log));
         }
         return disks;
     }
 
-    private static Room tightest(Map<Path, FileStore> disks, long reserveBytes) {
+    private static DirectorySpace findLeastFreeSpace(Map<Path, FileStore> disks, long reserveBytes) {
         return disks.entrySet().stream()
-                .map(each -> new Room(each.getKey(), room(each.getValue(), reserveBytes)))
+                .map(each -> new DirectorySpace(each.getKey(), readDiskSpace(each.getValue(), reserveBytes)))
                 .min(Comparator.comparing(each -> each.disk.freeBytes()))
                 .orElseThrow();
     }
 
-    private static NodeReport.Disk room(FileStore store, long reserveBytes) {
+    private static NodeReport.Disk readDiskSpace(FileStore store, long reserveBytes) {
         try {
             return new NodeReport.Disk(store.getUsableSpace(), store.getTotalSpace(), reserveBytes);
         } catch (IOException e) {
@@ -253,8 +253,8 @@ public final class DiskSpaceMonitor implements Closeable {
         }
     }
 
-    private static String tooLittle(Room room) {
-        return ByteCount.text(room.disk.freeBytes()) + " are free on the disk of '" + room.directory + "', "
-                + ByteCount.text(room.disk.reserveBytes()) + " must stay free (--storage.reserve)";
+    private static String formatLowSpaceMessage(DirectorySpace space) {
+        return ByteCount.format(space.disk.freeBytes()) + " are free on the disk of '" + space.directory + "', "
+                + ByteCount.format(space.disk.reserveBytes()) + " must stay free (--storage.reserve)";
     }
 }

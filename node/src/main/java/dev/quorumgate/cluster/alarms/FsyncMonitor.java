@@ -14,27 +14,27 @@ import java.util.function.Supplier;
  */
 public final class FsyncMonitor implements Closeable {
     private static final long CHECK_MILLIS = 1000;
-    private static final Duration SLOW = Duration.ofMillis(100);
-    private static final Duration FINE = SLOW.dividedBy(2);
+    private static final Duration RAISE_THRESHOLD = Duration.ofMillis(100);
+    private static final Duration CLEAR_THRESHOLD = RAISE_THRESHOLD.dividedBy(2);
     /** The minimum number of fsync calls for a meaningful median latency. */
     private static final int SYNCS_MIN = 20;
 
     private final Supplier<Optional<ReplicationStatistics>> statistics;
     private final String self;
-    private final AlarmRegistry board;
+    private final AlarmRegistry alarms;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("sync-watch");
 
-    FsyncMonitor(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
+    FsyncMonitor(Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry alarms) {
         this.statistics = statistics;
         this.self = self;
-        this.board = board;
+        this.alarms = alarms;
     }
 
     public static FsyncMonitor start(
-            Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry board) {
-        FsyncMonitor watch = new FsyncMonitor(statistics, self, board);
-        watch.thread.every(CHECK_MILLIS, watch::check);
-        return watch;
+            Supplier<Optional<ReplicationStatistics>> statistics, String self, AlarmRegistry alarms) {
+        FsyncMonitor monitor = new FsyncMonitor(statistics, self, alarms);
+        monitor.thread.schedulePeriodically(CHECK_MILLIS, monitor::check);
+        return monitor;
     }
 
     @Override
@@ -43,27 +43,27 @@ public final class FsyncMonitor implements Closeable {
     }
 
     /** Returns whether the median fsync latency is below the alarm threshold. Thread-safe. */
-    public boolean isFine() {
-        return median().compareTo(SLOW) < 0;
+    public boolean isLatencyAcceptable() {
+        return medianLatency().compareTo(RAISE_THRESHOLD) < 0;
     }
 
     void check() {
-        Duration median = median();
-        if (median.compareTo(SLOW) >= 0) {
-            board.raise(
+        Duration median = medianLatency();
+        if (median.compareTo(RAISE_THRESHOLD) >= 0) {
+            alarms.raise(
                     Alarm.Kind.SLOW_DISK,
                     self,
                     "its median disk sync latency for the Raft log is " + median.toMillis()
                             + " ms; check what else uses the disk, or give this node a faster one. Pushes are delayed only if most members have slow disks");
-        } else if (median.compareTo(FINE) < 0) {
-            board.clear(Alarm.Kind.SLOW_DISK, self);
+        } else if (median.compareTo(CLEAR_THRESHOLD) < 0) {
+            alarms.clear(Alarm.Kind.SLOW_DISK, self);
         }
     }
 
-    private Duration median() {
+    private Duration medianLatency() {
         return statistics
                 .get()
-                .filter(known -> known.logSyncs() >= SYNCS_MIN)
+                .filter(stats -> stats.logSyncs() >= SYNCS_MIN)
                 .map(ReplicationStatistics::logSyncMedian)
                 .orElse(Duration.ZERO);
     }

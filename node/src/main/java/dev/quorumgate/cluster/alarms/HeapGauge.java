@@ -12,9 +12,9 @@ import javax.management.openmbean.CompositeData;
 
 /** Tracks the heap usage after the latest garbage collection, which may still include garbage. Thread-safe. */
 final class HeapGauge {
-    private static final HeapGauge OF_THIS_PROCESS = started();
+    private static final HeapGauge INSTANCE = createAndSubscribe();
 
-    private final List<String> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+    private final List<String> heapPoolNames = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .map(MemoryPoolMXBean::getName)
             .toList();
@@ -23,18 +23,18 @@ final class HeapGauge {
 
     private HeapGauge() {}
 
-    private static HeapGauge started() {
+    private static HeapGauge createAndSubscribe() {
         HeapGauge gauge = new HeapGauge();
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
-                emitter.addNotificationListener((notification, none) -> gauge.record(notification), null, null);
+                emitter.addNotificationListener((notification, handback) -> gauge.onGcNotification(notification), null, null);
             }
         }
         return gauge;
     }
 
-    static HeapGauge ofThisProcess() {
-        return OF_THIS_PROCESS;
+    static HeapGauge instance() {
+        return INSTANCE;
     }
 
     long maxBytes() {
@@ -50,12 +50,12 @@ final class HeapGauge {
      * Runs a full GC and reads the heap usage directly, because the GC notification may arrive too late for the next
      * check.
      */
-    void collect() {
+    void runFullGc() {
         System.gc();
         usedBytes = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
-    private void record(Notification notification) {
+    private void onGcNotification(Notification notification) {
         if (notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             usedBytes =
                     GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData())
@@ -63,7 +63,7 @@ final class HeapGauge {
                             .getMemoryUsageAfterGc()
                             .entrySet()
                             .stream()
-                            .filter(pool -> pools.contains(pool.getKey()))
+                            .filter(pool -> heapPoolNames.contains(pool.getKey()))
                             .mapToLong(pool -> pool.getValue().getUsed())
                             .sum();
         }

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * the store is growing or the heap is almost exhausted.
  *
  * <p>Reads must not cause the alarm. They release memory before the second GC, and what they still retain is not
- * counted. Next, the monitor reports {@linkplain Contents#setTight memory pressure}, and gives the leader a few seconds
+ * counted. Next, the monitor reports {@linkplain HeapContents#setUnderPressure memory pressure}, and gives the leader a few seconds
  * to shrink the replicated tables: the trash, OTLP senders and idempotency keys.
  *
  * <p>A node that is catching up may hold groups that the cluster has since deleted, and its alarm would make all
@@ -26,41 +26,41 @@ import java.util.function.LongSupplier;
 public final class HeapMonitor implements Closeable {
     private static final long CHECK_MILLIS = 250;
 
-    /** The check interval while heap usage is at least {@link #PLENTY_BYTES} below the alarm threshold. */
-    private static final long RELAXED_MILLIS = 1000;
+    /** The check interval while heap usage is at least {@link #AMPLE_BYTES} below the alarm threshold. */
+    private static final long IDLE_CHECK_MILLIS = 1000;
 
     /** The check interval between the full GCs that precede an alarm. It is short because pushes are still accepted. */
-    private static final long URGENT_MILLIS = 50;
+    private static final long URGENT_CHECK_MILLIS = 50;
 
-    private static final long PLENTY_BYTES = 256L << 20;
+    private static final long AMPLE_BYTES = 256L << 20;
     /** The heap usage that raises the alarm. The remainder is for requests and for log entries being replicated. */
-    private static final double FULL = 0.8;
+    private static final double RAISE_RATIO = 0.8;
 
-    private static final double ROOMY = 0.75;
+    private static final double CLEAR_RATIO = 0.75;
 
     /**
      * The heap usage below which the replicated tables may grow again. It leaves headroom for all the memory that they
      * released.
      */
-    private static final double LOOSE = 0.6;
+    private static final double PRESSURE_END_RATIO = 0.6;
 
-    private static final double NEARLY_OVERFLOWING = 0.9;
+    private static final double CRITICAL_RATIO = 0.9;
 
     /** The factor by which the store must exceed its size at the last full GC to count as growing. */
-    private static final double GROWN = 1.01;
+    private static final double GROWTH_FACTOR = 1.01;
 
     /** The default number of checks between full GCs (30 seconds). */
-    private static final int CALM = 120;
+    private static final int GC_INTERVAL_CHECKS = 120;
 
     /**
      * The number of checks between full GCs if the heap is almost exhausted or the alarm was just raised (one second).
      */
-    private static final int HURRY = 4;
+    private static final int URGENT_GC_INTERVAL_CHECKS = 4;
 
     /**
      * The maximum number of checks between full GCs during an alarm (one minute). The interval doubles after each GC.
      */
-    private static final int PAUSE_MAX = 240;
+    private static final int GC_INTERVAL_CHECKS_MAX = 240;
 
     /** The maximum time that the alarm is delayed while the replicated tables shrink. */
     private static final long SHRINKING_MILLIS_MAX = 5000;
@@ -84,7 +84,7 @@ public final class HeapMonitor implements Closeable {
     }
 
     /** Provides size estimates for the data on the heap, and receives the memory pressure signal. */
-    public interface Contents {
+    public interface HeapContents {
         /**
          * Returns the estimated size of all groups. The monitor calls this method only when the heap is nearly full.
          */
@@ -94,28 +94,28 @@ public final class HeapMonitor implements Closeable {
         long requestBytes();
 
         /** Returns whether the replicated tables exceed the reduced quota that applies under memory pressure. */
-        boolean tablesCanShrink();
+        boolean canShrinkTables();
 
         /** Sets whether the heap is under memory pressure, in which case the replicated tables should shrink. */
-        void setTight(boolean isTight);
+        void setUnderPressure(boolean isUnderPressure);
 
         /** Returns a human-readable summary of the largest heap consumers. */
         String describe();
 
         /** Returns whether deleting groups would free a significant part of the heap. */
-        boolean groupsMatter();
+        boolean isGroupMemorySignificant();
     }
 
     /** Controls this node's read path, whose caches and responses use memory in addition to the groups. */
-    public interface Reads {
+    public interface ReadPath {
         /** Lets caches grow by at most this number of bytes. */
-        void limitGrowth(long room);
+        void limitCacheGrowth(long headroomBytes);
 
         /**
          * Releases as much read memory as possible. After the next GC, the returned supplier gives the number of bytes
          * that reads still retained.
          */
-        LongSupplier giveWay();
+        LongSupplier releaseMemory();
 
         /**
          * Returns a future that completes when this node has applied all currently committed entries. The future fails
@@ -125,24 +125,24 @@ public final class HeapMonitor implements Closeable {
     }
 
     private final LongSupplier usedBytes;
-    private final Contents contents;
+    private final HeapContents contents;
     private final long maxBytes;
 
-    private final long fullBytes;
+    private final long raiseThresholdBytes;
 
-    private final long roomyBytes;
+    private final long clearThresholdBytes;
 
-    private final Runnable collect;
-    private final Reads reads;
+    private final Runnable fullGc;
+    private final ReadPath reads;
     private final String self;
-    private final AlarmRegistry board;
+    private final AlarmRegistry alarms;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("heap-watch");
-    private int checksSinceCollection = CALM;
-    private int pause = CALM;
+    private int checksSinceGc = GC_INTERVAL_CHECKS;
+    private int gcIntervalChecks = GC_INTERVAL_CHECKS;
     private Phase phase = Phase.NORMAL;
     private boolean hasGrown;
     private long shrinkingMillis;
-    private long sizeAtCollection;
+    private long storeBytesAtGc;
     private long lastUsed = -1;
 
     /**
@@ -151,7 +151,7 @@ public final class HeapMonitor implements Closeable {
     private boolean isShrinkingSuspended;
 
     /** The bytes that reads retained during the full GC of the previous check. */
-    private long heldByReads;
+    private long retainedByReads;
 
     /** Completes when this node has caught up with the Raft log. Replaced at the first full GC of each escalation. */
     private CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -160,39 +160,39 @@ public final class HeapMonitor implements Closeable {
      * Creates a monitor without scheduling its checks.
      *
      * @param usedBytes supplies the heap usage after the latest GC
-     * @param collect runs a full GC
+     * @param fullGc runs a full GC
      */
     HeapMonitor(
             LongSupplier usedBytes,
-            Contents contents,
+            HeapContents contents,
             long maxBytes,
-            Runnable collect,
-            Reads reads,
+            Runnable fullGc,
+            ReadPath reads,
             String self,
-            AlarmRegistry board) {
+            AlarmRegistry alarms) {
         this.usedBytes = usedBytes;
         this.contents = contents;
         this.maxBytes = maxBytes;
-        this.fullBytes = (long) (FULL * maxBytes);
-        this.roomyBytes = (long) (ROOMY * maxBytes);
-        this.collect = collect;
+        this.raiseThresholdBytes = (long) (RAISE_RATIO * maxBytes);
+        this.clearThresholdBytes = (long) (CLEAR_RATIO * maxBytes);
+        this.fullGc = fullGc;
         this.reads = reads;
         this.self = self;
-        this.board = board;
+        this.alarms = alarms;
     }
 
     /** Starts monitoring the heap of this process. */
-    public static HeapMonitor start(Contents contents, Reads reads, String self, AlarmRegistry board) {
-        HeapGauge heap = HeapGauge.ofThisProcess();
-        HeapMonitor watch =
-                new HeapMonitor(heap::usedBytes, contents, heap.maxBytes(), heap::collect, reads, self, board);
-        watch.thread.every(watch::periodMillis, watch::check);
-        return watch;
+    public static HeapMonitor start(HeapContents contents, ReadPath reads, String self, AlarmRegistry alarms) {
+        HeapGauge heap = HeapGauge.instance();
+        HeapMonitor monitor =
+                new HeapMonitor(heap::usedBytes, contents, heap.maxBytes(), heap::runFullGc, reads, self, alarms);
+        monitor.thread.schedulePeriodically(monitor::periodMillis, monitor::check);
+        return monitor;
     }
 
     /** Returns whether heap usage is below the alarm threshold. Thread-safe. */
-    public boolean hasRoom() {
-        return usedBytes.getAsLong() < fullBytes;
+    public boolean hasHeadroom() {
+        return usedBytes.getAsLong() < raiseThresholdBytes;
     }
 
     @Override
@@ -203,159 +203,159 @@ public final class HeapMonitor implements Closeable {
     /** Returns the delay until the next heap check. */
     long periodMillis() {
         if (phase != Phase.NORMAL && hasGrown) {
-            return URGENT_MILLIS;
+            return URGENT_CHECK_MILLIS;
         }
-        return fullBytes - usedBytes.getAsLong() >= PLENTY_BYTES ? RELAXED_MILLIS : CHECK_MILLIS;
+        return raiseThresholdBytes - usedBytes.getAsLong() >= AMPLE_BYTES ? IDLE_CHECK_MILLIS : CHECK_MILLIS;
     }
 
     void check() {
-        checksSinceCollection = Math.min(PAUSE_MAX, checksSinceCollection + (int) (periodMillis() / CHECK_MILLIS));
-        long used = measure();
-        if (used < LOOSE * maxBytes) {
-            contents.setTight(false);
+        checksSinceGc = Math.min(GC_INTERVAL_CHECKS_MAX, checksSinceGc + (int) (periodMillis() / CHECK_MILLIS));
+        long used = measureUsedBytes();
+        if (used < PRESSURE_END_RATIO * maxBytes) {
+            contents.setUnderPressure(false);
             shrinkingMillis = 0;
         }
-        if (board.has(Alarm.Kind.NOMEMORY, self)) {
-            checkRoom(used);
-        } else if (used < fullBytes) {
+        if (alarms.isRaised(Alarm.Kind.NOMEMORY, self)) {
+            recheckActiveAlarm(used);
+        } else if (used < raiseThresholdBytes) {
             isShrinkingSuspended |= phase == Phase.SHRINKING_TABLES;
             phase = Phase.NORMAL;
         } else {
             switch (phase) {
-                case NORMAL -> collectIfDue(used);
-                case COLLECTED_ONCE -> collectAgain(used);
-                case COLLECTED_TWICE -> shrinkTablesOrRaise(used);
-                case SHRINKING_TABLES -> collectOnceShrunk(used);
+                case NORMAL -> runFirstGcIfDue(used);
+                case COLLECTED_ONCE -> runSecondGc(used);
+                case COLLECTED_TWICE -> shrinkTablesOrRaiseAlarm(used);
+                case SHRINKING_TABLES -> runGcAfterTablesShrink(used);
             }
         }
     }
 
     /** Returns the bytes that count towards the alarm, and offers free memory to the caches. */
-    private long measure() {
+    private long measureUsedBytes() {
         long measured = usedBytes.getAsLong();
         if (measured != lastUsed) { // never offer the same headroom twice
-            reads.limitGrowth(Math.max(0, roomyBytes - measured));
+            reads.limitCacheGrowth(Math.max(0, clearThresholdBytes - measured));
             lastUsed = measured;
         }
-        long used = measured - heldByReads;
-        heldByReads = 0;
+        long used = measured - retainedByReads;
+        retainedByReads = 0;
         // Requests may have arrived after the measurement, so they can delay an alarm, but not clear one.
-        if (used < NEARLY_OVERFLOWING * maxBytes && !board.has(Alarm.Kind.NOMEMORY, self)) {
+        if (used < CRITICAL_RATIO * maxBytes && !alarms.isRaised(Alarm.Kind.NOMEMORY, self)) {
             used -= contents.requestBytes(); // bursts are temporary, and end sooner if pushes are stored
         }
         return used;
     }
 
-    private void collectIfDue(long used) {
-        hasGrown = storeHasGrown();
-        if (isCollectionDue(used)) {
+    private void runFirstGcIfDue(long used) {
+        hasGrown = hasStoreGrown();
+        if (isGcDue(used)) {
             phase = Phase.COLLECTED_ONCE;
             caughtUp = reads.catchUp();
-            collectAll();
+            runFullGc();
         }
     }
 
-    private void collectAgain(long used) {
+    private void runSecondGc(long used) {
         if (caughtUp.isCompletedExceptionally()) {
             caughtUp = reads.catchUp();
         }
         if (caughtUp.isDone() && !caughtUp.isCompletedExceptionally()) {
-            countSecondCollection();
-            collectWithoutReads();
-        } else if (used >= NEARLY_OVERFLOWING * maxBytes) {
-            collectBeforeOverflow(used);
+            recordSecondGc();
+            releaseReadMemoryAndGc();
+        } else if (used >= CRITICAL_RATIO * maxBytes) {
+            runEmergencyGc(used);
         }
     }
 
-    private void collectBeforeOverflow(long used) {
-        hasGrown |= storeHasGrown();
-        if (!isCollectionDue(used)) {
+    private void runEmergencyGc(long used) {
+        hasGrown |= hasStoreGrown();
+        if (!isGcDue(used)) {
             return; // constant GCs would keep the node from catching up
         }
-        collectWithoutReads();
-        if (usedBytes.getAsLong() - heldByReads >= NEARLY_OVERFLOWING * maxBytes) {
-            countSecondCollection();
+        releaseReadMemoryAndGc();
+        if (usedBytes.getAsLong() - retainedByReads >= CRITICAL_RATIO * maxBytes) {
+            recordSecondGc();
         } else {
             hasGrown = false;
         }
     }
 
-    private void countSecondCollection() {
+    private void recordSecondGc() {
         phase = isShrinkingSuspended ? Phase.SHRINKING_TABLES : Phase.COLLECTED_TWICE;
         isShrinkingSuspended = false;
     }
 
-    private boolean isCollectionDue(long used) {
-        return hasGrown || checksSinceCollection >= (used < NEARLY_OVERFLOWING * maxBytes ? CALM : HURRY);
+    private boolean isGcDue(long used) {
+        return hasGrown || checksSinceGc >= (used < CRITICAL_RATIO * maxBytes ? GC_INTERVAL_CHECKS : URGENT_GC_INTERVAL_CHECKS);
     }
 
-    private boolean storeHasGrown() {
-        return contents.storeBytes() > GROWN * sizeAtCollection;
+    private boolean hasStoreGrown() {
+        return contents.storeBytes() > GROWTH_FACTOR * storeBytesAtGc;
     }
 
-    private void shrinkTablesOrRaise(long used) {
-        if (giveTablesTime(used)) {
+    private void shrinkTablesOrRaiseAlarm(long used) {
+        if (requestTableShrinking(used)) {
             phase = Phase.SHRINKING_TABLES;
         } else {
             phase = Phase.NORMAL;
-            pause = HURRY;
-            raise(used);
+            gcIntervalChecks = URGENT_GC_INTERVAL_CHECKS;
+            raiseAlarm(used);
         }
     }
 
-    private void collectOnceShrunk(long used) {
-        if (!giveTablesTime(used)) {
+    private void runGcAfterTablesShrink(long used) {
+        if (!requestTableShrinking(used)) {
             phase = Phase.COLLECTED_TWICE;
-            collectWithoutReads();
+            releaseReadMemoryAndGc();
         }
     }
 
     /**
      * Signals memory pressure, and returns whether to wait another check interval for the replicated tables to shrink.
      */
-    private boolean giveTablesTime(long used) {
-        contents.setTight(true);
-        boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < NEARLY_OVERFLOWING * maxBytes;
-        if (!hasTime || !contents.tablesCanShrink()) {
+    private boolean requestTableShrinking(long used) {
+        contents.setUnderPressure(true);
+        boolean hasTime = shrinkingMillis < SHRINKING_MILLIS_MAX && used < CRITICAL_RATIO * maxBytes;
+        if (!hasTime || !contents.canShrinkTables()) {
             return false;
         }
         shrinkingMillis += periodMillis();
         return true;
     }
 
-    private void checkRoom(long used) {
-        if (used < roomyBytes) {
-            board.clear(Alarm.Kind.NOMEMORY, self);
-        } else if (checksSinceCollection >= pause) {
-            pause = Math.min(2 * pause, PAUSE_MAX);
-            collectWithoutReads();
-            long left = usedBytes.getAsLong() - heldByReads;
-            if (left >= roomyBytes) {
-                raise(left); // the updated figure shows an operator how much more to delete
+    private void recheckActiveAlarm(long used) {
+        if (used < clearThresholdBytes) {
+            alarms.clear(Alarm.Kind.NOMEMORY, self);
+        } else if (checksSinceGc >= gcIntervalChecks) {
+            gcIntervalChecks = Math.min(2 * gcIntervalChecks, GC_INTERVAL_CHECKS_MAX);
+            releaseReadMemoryAndGc();
+            long usedAfterGc = usedBytes.getAsLong() - retainedByReads;
+            if (usedAfterGc >= clearThresholdBytes) {
+                raiseAlarm(usedAfterGc); // the updated figure shows an operator how much more to delete
             }
         }
     }
 
-    private void collectWithoutReads() {
-        LongSupplier held = reads.giveWay();
-        collectAll();
-        heldByReads = held.getAsLong();
+    private void releaseReadMemoryAndGc() {
+        LongSupplier retainedBytes = reads.releaseMemory();
+        runFullGc();
+        retainedByReads = retainedBytes.getAsLong();
     }
 
-    private void collectAll() {
-        checksSinceCollection = 0;
-        sizeAtCollection = contents.storeBytes();
-        collect.run();
+    private void runFullGc() {
+        checksSinceGc = 0;
+        storeBytesAtGc = contents.storeBytes();
+        fullGc.run();
     }
 
-    private void raise(long used) {
-        board.raise(
+    private void raiseAlarm(long used) {
+        alarms.raise(
                 Alarm.Kind.NOMEMORY,
                 self,
-                ByteCount.text(used) + " of " + ByteCount.text(maxBytes)
+                ByteCount.format(used) + " of " + ByteCount.format(maxBytes)
                         + " of its heap are in use, and pushes are rejected until usage is below "
-                        + ByteCount.text(roomyBytes) + "; estimated usage: " + contents.describe() + "; "
-                        + (contents.groupsMatter() ? "delete groups or series, or " : "")
+                        + ByteCount.format(clearThresholdBytes) + "; estimated usage: " + contents.describe() + "; "
+                        + (contents.isGroupMemorySignificant() ? "delete groups or series, or " : "")
                         + "give all members more memory (" + Alarm.HEAP_SETTING + ")");
     }
 }

@@ -17,66 +17,66 @@ import java.util.stream.Collectors;
  * Reports heap usage by component, from the size estimate that each component in {@link HeapBudgets} maintains.
  * Thread-safe.
  */
-public final class HeapUsage implements HeapMonitor.Contents {
-    private static final int NAMED_MAX = 4;
+public final class HeapUsage implements HeapMonitor.HeapContents {
+    private static final int LISTED_COMPONENTS_MAX = 4;
 
-    private final HeapBudgets plan;
-    private final TableQuota tightQuota;
-    private final Map<HeapBudgets.Part, LongSupplier> parts = new ConcurrentSkipListMap<>();
-    private volatile Supplier<StateView> latest = () -> StateView.EMPTY;
+    private final HeapBudgets budgets;
+    private final TableQuota quotaUnderPressure;
+    private final Map<HeapBudgets.Component, LongSupplier> usageByComponent = new ConcurrentSkipListMap<>();
+    private volatile Supplier<StateView> latestView = () -> StateView.EMPTY;
     private volatile Supplier<TableQuota> quota;
-    private volatile boolean isTight;
+    private volatile boolean isUnderPressure;
 
     /**
      * The heap usage and budget of one component.
      *
      * @param label the component's name as a metric label value
-     * @param words the component's human-readable name
+     * @param displayName the component's human-readable name
      */
-    public record Holder(String label, String words, LongSupplier usedBytes, long shareBytes) {}
+    public record ComponentUsage(String label, String displayName, LongSupplier usedBytes, long budgetBytes) {}
 
     /**
      * Creates an instance with no registered components.
      *
      * @param senderBytes the value of {@code --otlp.sender-memory}
      */
-    public HeapUsage(HeapBudgets plan, long senderBytes) {
-        this.tightQuota = plan.tables(senderBytes, true);
-        this.plan = plan;
-        this.quota = () -> plan.tables(senderBytes, false);
+    public HeapUsage(HeapBudgets budgets, long senderBytes) {
+        this.quotaUnderPressure = budgets.tableQuota(senderBytes, true);
+        this.budgets = budgets;
+        this.quota = () -> budgets.tableQuota(senderBytes, false);
     }
 
     /** Returns the heap size and memory pressure, from which the leader chooses a {@link TableQuota}. */
-    public NodeReport.Heap report() {
-        return new NodeReport.Heap(plan, isTight);
+    public NodeReport.Heap toReport() {
+        return new NodeReport.Heap(budgets, isUnderPressure);
     }
 
-    public void add(HeapBudgets.Part part, LongSupplier usedBytes) {
-        parts.put(part, usedBytes);
+    public void register(HeapBudgets.Component component, LongSupplier usedBytes) {
+        usageByComponent.put(component, usedBytes);
     }
 
     /** Registers the groups and the replicated tables (trash, OTLP senders and idempotency keys) as heap consumers. */
-    public void addState(Supplier<StateView> views) {
-        latest = views;
-        add(HeapBudgets.Part.TRASH, () -> views.get().history().trash().bytes());
-        add(HeapBudgets.Part.SENDERS, () -> views.get().history().senders().bytes());
-        add(HeapBudgets.Part.KEYS, () -> views.get().history().usedQuota().keys() * HeapBudgets.KEY_BYTES);
+    public void registerState(Supplier<StateView> views) {
+        latestView = views;
+        register(HeapBudgets.Component.TRASH, () -> views.get().history().trash().bytes());
+        register(HeapBudgets.Component.SENDERS, () -> views.get().history().senders().bytes());
+        register(HeapBudgets.Component.KEYS, () -> views.get().history().usedQuota().keys() * HeapBudgets.KEY_BYTES);
     }
 
     /**
      * Adds an upper bound on the reported budgets of the replicated tables, which other members and flags may lower.
      */
-    public synchronized void limitTables(Supplier<TableQuota> limit) {
-        Supplier<TableQuota> before = quota;
-        quota = () -> before.get().min(limit.get());
+    public synchronized void limitTableQuota(Supplier<TableQuota> limit) {
+        Supplier<TableQuota> previous = quota;
+        quota = () -> previous.get().min(limit.get());
     }
 
-    private long shareOf(HeapBudgets.Part part) {
-        return switch (part) {
+    private long budgetOf(HeapBudgets.Component component) {
+        return switch (component) {
             case TRASH -> quota.get().trashBytes();
             case SENDERS -> quota.get().senderBytes();
             case KEYS -> quota.get().keys() * HeapBudgets.KEY_BYTES;
-            default -> plan.bytesOf(part);
+            default -> budgets.budgetOf(component);
         };
     }
 
@@ -84,30 +84,30 @@ public final class HeapUsage implements HeapMonitor.Contents {
      * Returns the heap usage of the groups, followed by that of the other components. Measuring the groups iterates
      * over all of them.
      */
-    public List<Holder> holders() {
-        List<Holder> holders = new ArrayList<>();
-        holders.add(new Holder("groups", "groups", this::storeBytes, plan.groupBytes()));
-        parts.forEach((part, used) -> holders.add(new Holder(part.label(), part.words(), used, shareOf(part))));
-        return holders;
+    public List<ComponentUsage> componentUsages() {
+        List<ComponentUsage> usages = new ArrayList<>();
+        usages.add(new ComponentUsage("groups", "groups", this::storeBytes, budgets.groupBytes()));
+        usageByComponent.forEach((component, used) -> usages.add(new ComponentUsage(component.label(), component.displayName(), used, budgetOf(component))));
+        return usages;
     }
 
     /** Lists the largest heap consumers, as in "groups 30 MiB, the node itself 14 MiB". */
     @Override
     public String describe() {
-        List<Holder> holders = holders();
-        holders.add(new Holder("", "the node itself", () -> HeapBudgets.BASE_BYTES, HeapBudgets.BASE_BYTES));
-        return holders.stream()
-                .map(holder -> Map.entry(holder.words, holder.usedBytes.getAsLong()))
-                .filter(used -> used.getValue() > plan.heapBytes() / 1000)
+        List<ComponentUsage> usages = componentUsages();
+        usages.add(new ComponentUsage("", "the node itself", () -> HeapBudgets.BASE_BYTES, HeapBudgets.BASE_BYTES));
+        return usages.stream()
+                .map(usage -> Map.entry(usage.displayName, usage.usedBytes.getAsLong()))
+                .filter(used -> used.getValue() > budgets.heapBytes() / 1000)
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                .limit(NAMED_MAX)
-                .map(used -> used.getKey() + " " + ByteCount.text(used.getValue()))
+                .limit(LISTED_COMPONENTS_MAX)
+                .map(used -> used.getKey() + " " + ByteCount.format(used.getValue()))
                 .collect(Collectors.joining(", "));
     }
 
     @Override
     public long storeBytes() {
-        return StoreSizeEstimator.of(latest.get());
+        return StoreSizeEstimator.estimateBytes(latestView.get());
     }
 
     /**
@@ -116,24 +116,24 @@ public final class HeapUsage implements HeapMonitor.Contents {
      */
     @Override
     public long requestBytes() {
-        return parts.entrySet().stream()
-                .filter(part -> part.getKey().isOfRequests() && part.getKey() != HeapBudgets.Part.PARSING)
-                .mapToLong(part -> part.getValue().getAsLong())
+        return usageByComponent.entrySet().stream()
+                .filter(component -> component.getKey().isRequestScoped() && component.getKey() != HeapBudgets.Component.PARSING)
+                .mapToLong(component -> component.getValue().getAsLong())
                 .sum();
     }
 
     @Override
-    public boolean tablesCanShrink() {
-        return !latest.get().history().usedQuota().fitsInto(tightQuota);
+    public boolean canShrinkTables() {
+        return !latestView.get().history().usedQuota().fitsInto(quotaUnderPressure);
     }
 
     @Override
-    public void setTight(boolean isTight) {
-        this.isTight = isTight;
+    public void setUnderPressure(boolean isUnderPressure) {
+        this.isUnderPressure = isUnderPressure;
     }
 
     @Override
-    public boolean groupsMatter() {
-        return storeBytes() >= plan.heapBytes() / 10;
+    public boolean isGroupMemorySignificant() {
+        return storeBytes() >= budgets.heapBytes() / 10;
     }
 }

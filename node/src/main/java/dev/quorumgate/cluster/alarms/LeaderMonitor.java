@@ -25,14 +25,14 @@ public final class LeaderMonitor {
             "this node and another member are both leaders, so they may store different pushes; stop the leader that has lost the member list, and replace it: quorumgate member replace";
 
     private final NodeId self;
-    private final AlarmRegistry board;
+    private final AlarmRegistry alarms;
     private final long timeoutNanos;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoTime;
 
     private OptionalLong otherLeaderNanos = OptionalLong.empty();
     private State state = State.FINE;
     private long stateSinceNanos;
-    private volatile Optional<String> unhealthyBecause = Optional.empty();
+    private volatile Optional<String> unhealthyReason = Optional.empty();
 
     private enum State {
         FINE,
@@ -43,73 +43,73 @@ public final class LeaderMonitor {
     /**
      * Creates the monitor.
      *
-     * @param nanos a monotonic clock, in nanoseconds
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
-    public LeaderMonitor(NodeId self, AlarmRegistry board, Duration electionTimeout, LongSupplier nanos) {
+    public LeaderMonitor(NodeId self, AlarmRegistry alarms, Duration electionTimeout, LongSupplier nanoTime) {
         this.self = self;
-        this.board = board;
+        this.alarms = alarms;
         this.timeoutNanos = Math.max(TIMEOUT_MIN.toNanos(), TIMEOUT_ELECTIONS * electionTimeout.toNanos());
-        this.nanos = nanos;
+        this.nanoTime = nanoTime;
     }
 
     /**
      * Records a request from another member that acts as leader. A node that has lost its member list polls no members,
      * so it cannot detect a second leader otherwise.
      */
-    public synchronized void heardAnotherLeader() {
-        otherLeaderNanos = OptionalLong.of(nanos.getAsLong());
+    public synchronized void recordOtherLeader() {
+        otherLeaderNanos = OptionalLong.of(nanoTime.getAsLong());
     }
 
     /**
      * Returns why this node is unhealthy, or empty if it is healthy. A node that only lacks a quorum is healthy: the
      * missing members are at fault, and an orchestrator must not restart the remaining nodes.
      */
-    public Optional<String> unhealthyBecause() {
-        return unhealthyBecause;
+    public Optional<String> unhealthyReason() {
+        return unhealthyReason;
     }
 
     /** Raises or clears the leader alarms. Must be called at least once per second. */
     public synchronized void check(LocalState local, List<MemberStatus> others) {
-        long now = nanos.getAsLong();
-        State current = state(local, others, now);
+        long now = nanoTime.getAsLong();
+        State current = evaluateState(local, others, now);
         if (current != state) {
             state = current;
             stateSinceNanos = now;
-            board.clear(Alarm.Kind.NO_LEADER, self.name());
-            board.clear(Alarm.Kind.TWO_LEADERS, self.name());
+            alarms.clear(Alarm.Kind.NO_LEADER, self.name());
+            alarms.clear(Alarm.Kind.TWO_LEADERS, self.name());
         }
         if (state == State.FINE || now - stateSinceNanos < timeoutNanos) {
-            unhealthyBecause = Optional.empty();
+            unhealthyReason = Optional.empty();
         } else if (state == State.TWO_LEADERS) {
-            board.raise(Alarm.Kind.TWO_LEADERS, self.name(), TWO_LEADERS);
-            unhealthyBecause = Optional.of(TWO_LEADERS);
+            alarms.raise(Alarm.Kind.TWO_LEADERS, self.name(), TWO_LEADERS);
+            unhealthyReason = Optional.of(TWO_LEADERS);
         } else {
-            raiseNoLeader(local.members(), others);
+            raiseNoLeaderAlarm(local.members(), others);
         }
     }
 
-    private State state(LocalState local, List<MemberStatus> others, long now) {
+    private State evaluateState(LocalState local, List<MemberStatus> others, long now) {
         if (local.leader().isEmpty()) {
-            return local.isAside() || local.members().voters().isEmpty() ? State.FINE : State.NO_LEADER;
+            return local.isFenced() || local.members().voters().isEmpty() ? State.FINE : State.NO_LEADER;
         }
-        boolean isAnotherHeard = otherLeaderNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos())
+        boolean hasOtherLeader = otherLeaderNanos.stream().anyMatch(seenNanos -> now - seenNanos <= MemberStatus.RECENT_AGE_MAX.toNanos())
                 || others.stream()
-                        .flatMap(other -> other.recent().stream())
+                        .flatMap(other -> other.recentReport().stream())
                         .anyMatch(report -> report.role() == RaftStatus.Role.LEADER);
-        return local.leads() && isAnotherHeard ? State.TWO_LEADERS : State.FINE;
+        return local.isLeader() && hasOtherLeader ? State.TWO_LEADERS : State.FINE;
     }
 
-    private void raiseNoLeader(ClusterConfiguration members, List<MemberStatus> others) {
+    private void raiseNoLeaderAlarm(ClusterConfiguration members, List<MemberStatus> others) {
         int voters = members.voters().size();
-        long down = others.stream()
+        long downVoters = others.stream()
                 .filter(other -> other.isVoter() && !other.isRunning())
                 .count();
-        boolean isMajorityRunning = voters - down >= QuorumSafety.majorityOf(voters);
-        String detail = isMajorityRunning
+        boolean isQuorumRunning = voters - downVoters >= QuorumSafety.quorumSizeOf(voters);
+        String detail = isQuorumRunning
                 ? "this node has no leader, although a majority of the voters is running; check disk space and latency, the"
                         + " logs, and the network between the nodes"
                 : "this node has no leader, and cannot reach a majority of the voters; start the missing members, or check the network between the nodes";
-        board.raise(Alarm.Kind.NO_LEADER, self.name(), detail);
-        unhealthyBecause = isMajorityRunning ? Optional.of(detail) : Optional.empty();
+        alarms.raise(Alarm.Kind.NO_LEADER, self.name(), detail);
+        unhealthyReason = isQuorumRunning ? Optional.of(detail) : Optional.empty();
     }
 }

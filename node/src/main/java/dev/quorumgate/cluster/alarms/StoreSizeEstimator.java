@@ -8,13 +8,13 @@ import dev.quorumgate.state.view.StateView;
  */
 final class StoreSizeEstimator {
     /** The overhead per series beyond its encoded size, which accounts for the family and group objects. */
-    private static final int SERIES_BYTES = 50;
+    private static final int SERIES_OVERHEAD_BYTES = 50;
 
     private StoreSizeEstimator() {}
 
     /** Returns the estimated size of all groups in the state view. Iterates over every group. */
-    static long of(StateView view) {
-        long[] bytes = {SERIES_BYTES * view.seriesCount()};
+    static long estimateBytes(StateView view) {
+        long[] bytes = {SERIES_OVERHEAD_BYTES * view.seriesCount()};
         view.byKey()
                 .forEachEntry((key, group) -> bytes[0] +=
                         group.families().metricBytes() + group.runs().bytes());

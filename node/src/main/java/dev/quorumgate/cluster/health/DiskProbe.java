@@ -27,8 +27,8 @@ final class DiskProbe implements Closeable {
     private volatile Optional<String> failure = Optional.empty();
     private volatile long latencyNanos;
     private long ticksSinceStart;
-    private long ticksOfThisWrite;
-    private long ticksOfLastWrite;
+    private long currentWriteTicks;
+    private long lastWriteTicks;
 
     /**
      * Starts a probe write if one is due. Returns the duration of the last write, or of the current write if that is
@@ -37,17 +37,17 @@ final class DiskProbe implements Closeable {
     Duration tick(Path directory) {
         ticksSinceStart++;
         if (isWriting) {
-            ticksOfThisWrite++;
+            currentWriteTicks++;
         } else {
-            ticksOfLastWrite = ticksOfThisWrite;
+            lastWriteTicks = currentWriteTicks;
             if (ticksSinceStart >= TickClock.PER_SECOND) {
                 ticksSinceStart = 0;
-                ticksOfThisWrite = 0;
+                currentWriteTicks = 0;
                 isWriting = true;
-                thread.run(() -> write(directory));
+                thread.run(() -> writeProbeFile(directory));
             }
         }
-        return Duration.ofMillis(Math.max(ticksOfLastWrite, ticksOfThisWrite) * TickClock.MILLIS);
+        return Duration.ofMillis(Math.max(lastWriteTicks, currentWriteTicks) * TickClock.MILLIS);
     }
 
     /**
@@ -63,8 +63,8 @@ final class DiskProbe implements Closeable {
         return failure;
     }
 
-    private void write(Path directory) {
-        long begun = System.nanoTime();
+    private void writeProbeFile(Path directory) {
+        long startNanos = System.nanoTime();
         try (FileChannel file =
                 FileChannel.open(directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.allocate(1));
@@ -76,9 +76,9 @@ final class DiskProbe implements Closeable {
                             ? Optional.empty()
                             : Optional.of("it cannot write to '" + directory + "': " + FileFailure.describe(e));
         } finally {
-            long took = System.nanoTime() - begun;
-            long before = latencyNanos;
-            latencyNanos = Math.max(took, (before + took) / 2);
+            long elapsedNanos = System.nanoTime() - startNanos;
+            long previousNanos = latencyNanos;
+            latencyNanos = Math.max(elapsedNanos, (previousNanos + elapsedNanos) / 2);
             isWriting = false;
         }
     }

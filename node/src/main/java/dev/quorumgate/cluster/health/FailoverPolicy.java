@@ -19,18 +19,18 @@ record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
      * in progress, its own, and under load that of an earlier batch. A leader that still commits in time steps down
      * only if the election would be fast.
      *
-     * @param isBroken true if the leader has a fault other than a slow disk
+     * @param hasOtherFault true if the leader has a fault other than a slow disk
      */
-    boolean isWorthIt(Duration sync, boolean isBroken, List<MemberStatus> others, int voters) {
-        if (isBroken || timesOut(sync)) {
+    boolean shouldFailOver(Duration syncLatency, boolean hasOtherFault, List<MemberStatus> others, int voters) {
+        if (hasOtherFault || reachesPushTimeout(syncLatency)) {
             return true;
         }
-        long fastVoters = FencingPolicy.ofVoters(others)
+        long fastVoters = FencingPolicy.recentVoterReports(others)
                 .filter(voter -> voter.syncLatency().compareTo(electionTimeout.dividedBy(3)) < 0)
                 .count();
-        return timesOut(sync.multipliedBy(3))
-                && !timesOut(electionTimeout.multipliedBy(2))
-                && fastVoters >= QuorumSafety.majorityOf(voters);
+        return reachesPushTimeout(syncLatency.multipliedBy(3))
+                && !reachesPushTimeout(electionTimeout.multipliedBy(2))
+                && fastVoters >= QuorumSafety.quorumSizeOf(voters);
     }
 
     /**
@@ -38,22 +38,22 @@ record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
      * quorum excludes the leader, whose failure causes the election, and impaired or unresponsive members.
      */
     static Duration quorumSyncLatency(List<MemberStatus> others, int voters) {
-        int needed = QuorumSafety.majorityOf(voters) - 1;
-        List<NodeReport> fastest = FencingPolicy.ofVoters(
-                        others.stream().filter(MemberStatus::responses).toList())
+        int needed = QuorumSafety.quorumSizeOf(voters) - 1;
+        List<NodeReport> fastest = FencingPolicy.recentVoterReports(
+                        others.stream().filter(MemberStatus::isResponding).toList())
                 .filter(voter -> voter.isRunning()
                         && voter.role() != RaftStatus.Role.LEADER
-                        && voter.impairedBecause().isEmpty())
+                        && voter.impairmentReason().isEmpty())
                 .sorted(Comparator.comparing(NodeReport::syncLatency))
                 .limit(needed)
                 .toList();
-        Stream<NodeReport> awaited = fastest.size() == needed ? fastest.stream() : FencingPolicy.ofVoters(others);
-        return awaited.map(NodeReport::syncLatency)
+        Stream<NodeReport> requiredVoters = fastest.size() == needed ? fastest.stream() : FencingPolicy.recentVoterReports(others);
+        return requiredVoters.map(NodeReport::syncLatency)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }
 
-    private boolean timesOut(Duration wait) {
+    private boolean reachesPushTimeout(Duration wait) {
         return wait.compareTo(pushTimeout) >= 0;
     }
 }

@@ -27,47 +27,47 @@ final class FencingPolicy {
      */
     private static final int BAD_TICK_WEIGHT = 4;
 
-    private static final int FREQUENT_SCORE = 30 * TickClock.PER_SECOND;
+    private static final int FREQUENT_FAULT_SCORE = 30 * TickClock.PER_SECOND;
 
     /**
      * The backoff before fencing again after the other voters failed to elect a leader. Each attempt may cause another
      * outage.
      */
-    private static final int PAUSE_TICKS = 600 * TickClock.PER_SECOND;
+    private static final int BACKOFF_TICKS = 600 * TickClock.PER_SECOND;
 
     private Optional<Impairment> impairment = Optional.empty();
     private long badTicks;
     private long goodTicks;
-    private long pauseTicks;
-    private int score;
-    private boolean isLasting;
-    private boolean isAside;
+    private long backoffTicks;
+    private int faultScore;
+    private boolean isPersistent;
+    private boolean isFenced;
 
     /**
      * Updates the fencing decision with the result of one health check.
      *
      * @param mustLead true if this node is the leader and the {@link FailoverPolicy} advises against an election
      */
-    void tick(Optional<Impairment> found, boolean mustLead, List<MemberStatus> others, int voters) {
-        badTicks = found.isPresent() ? badTicks + 1 : 0;
-        goodTicks = found.isPresent() ? 0 : goodTicks + 1;
-        if (found.isPresent() || goodTicks >= RECOVERY_TICKS) {
-            impairment = found;
+    void tick(Optional<Impairment> detected, boolean mustLead, List<MemberStatus> others, int voters) {
+        badTicks = detected.isPresent() ? badTicks + 1 : 0;
+        goodTicks = detected.isPresent() ? 0 : goodTicks + 1;
+        if (detected.isPresent() || goodTicks >= RECOVERY_TICKS) {
+            impairment = detected;
         }
-        score = found.isPresent() ? Math.min(2 * FREQUENT_SCORE, score + BAD_TICK_WEIGHT) : Math.max(0, score - 1);
-        isLasting = impairment.isPresent() && (isLasting || badTicks > GRACE_TICKS || score > FREQUENT_SCORE);
-        pauseTicks = isLasting ? Math.max(0, pauseTicks - 1) : 0;
-        if (!isAside) {
-            isAside = badTicks > GRACE_TICKS
-                    && pauseTicks == 0
+        faultScore = detected.isPresent() ? Math.min(2 * FREQUENT_FAULT_SCORE, faultScore + BAD_TICK_WEIGHT) : Math.max(0, faultScore - 1);
+        isPersistent = impairment.isPresent() && (isPersistent || badTicks > GRACE_TICKS || faultScore > FREQUENT_FAULT_SCORE);
+        backoffTicks = isPersistent ? Math.max(0, backoffTicks - 1) : 0;
+        if (!isFenced) {
+            isFenced = badTicks > GRACE_TICKS
+                    && backoffTicks == 0
                     && !mustLead
-                    && areMajority(
-                            others, voters, report -> report.impairedBecause().isEmpty());
-        } else if (cannotElect(others)) {
-            isAside = false;
-            pauseTicks = PAUSE_TICKS;
+                    && hasHealthyQuorum(
+                            others, voters, report -> report.impairmentReason().isEmpty());
+        } else if (isElectionFailing(others)) {
+            isFenced = false;
+            backoffTicks = BACKOFF_TICKS;
         } else {
-            isAside = isLasting && areMajority(others, voters, report -> !report.has(Alarm.Kind.IMPAIRED));
+            isFenced = isPersistent && hasHealthyQuorum(others, voters, report -> !report.hasAlarm(Alarm.Kind.IMPAIRED));
         }
     }
 
@@ -77,37 +77,37 @@ final class FencingPolicy {
     }
 
     /** Returns whether the impairment is sustained or frequent, rather than an occasional transient fault. */
-    boolean isLasting() {
-        return isLasting;
+    boolean isImpairmentPersistent() {
+        return isPersistent;
     }
 
-    boolean isAside() {
-        return isAside;
+    boolean isFenced() {
+        return isFenced;
     }
 
     /**
      * Returns whether the other voters are failing to elect a leader. They may look healthy and still need this node,
      * for example if a Raft port is blocked between them.
      */
-    private static boolean cannotElect(List<MemberStatus> others) {
-        return ofVoters(others).anyMatch(report -> report.has(Alarm.Kind.NO_LEADER))
-                && ofVoters(others).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
+    private static boolean isElectionFailing(List<MemberStatus> others) {
+        return recentVoterReports(others).anyMatch(report -> report.hasAlarm(Alarm.Kind.NO_LEADER))
+                && recentVoterReports(others).noneMatch(report -> report.role() == RaftStatus.Role.LEADER);
     }
 
     /** Returns whether any other healthy voter can reach a quorum of healthy voters without this node. */
-    private static boolean areMajority(List<MemberStatus> others, int voters, Predicate<NodeReport> isWell) {
-        List<NodeReport> healthy = ofVoters(others)
-                .filter(isWell)
-                .filter(report -> report.isRunning() && !report.mayStop() && !report.has(Alarm.Kind.NOSPACE))
+    private static boolean hasHealthyQuorum(List<MemberStatus> others, int voters, Predicate<NodeReport> isHealthy) {
+        List<NodeReport> healthy = recentVoterReports(others)
+                .filter(isHealthy)
+                .filter(report -> report.isRunning() && !report.isStopPending() && !report.hasAlarm(Alarm.Kind.NOSPACE))
                 .toList();
         return healthy.stream()
-                .anyMatch(one -> healthy.stream()
-                                .filter(other -> !one.cannotReach(other.self().id()))
+                .anyMatch(candidate -> healthy.stream()
+                                .filter(other -> !candidate.cannotReach(other.self().id()))
                                 .count()
-                        >= QuorumSafety.majorityOf(voters));
+                        >= QuorumSafety.quorumSizeOf(voters));
     }
 
-    static Stream<NodeReport> ofVoters(List<MemberStatus> others) {
-        return others.stream().filter(MemberStatus::isVoter).flatMap(voter -> voter.recent().stream());
+    static Stream<NodeReport> recentVoterReports(List<MemberStatus> others) {
+        return others.stream().filter(MemberStatus::isVoter).flatMap(voter -> voter.recentReport().stream());
     }
 }

@@ -38,14 +38,14 @@ public final class HealthMonitor implements Closeable {
 
     private final RaftNode node;
     private final MemberReports reports;
-    private final AlarmRegistry board;
-    private final Supplier<Optional<Instant>> certificateEnd;
+    private final AlarmRegistry alarms;
+    private final Supplier<Optional<Instant>> certificateExpiry;
     private final DiskProbe disk = new DiskProbe();
-    private final StallTimer writing = new StallTimer();
-    private final StallTimer applying = new StallTimer();
+    private final StallTimer writeTimer = new StallTimer();
+    private final StallTimer applyTimer = new StallTimer();
     private final LinkMonitor links;
     private final FailoverPolicy failover;
-    private final FencingPolicy rule = new FencingPolicy();
+    private final FencingPolicy fencing = new FencingPolicy();
     private final SingleThreadExecutor thread = new SingleThreadExecutor("health-watch");
 
     /**
@@ -54,21 +54,21 @@ public final class HealthMonitor implements Closeable {
      */
     private final SingleThreadExecutor reporter = new SingleThreadExecutor("health-report");
 
-    private volatile Optional<RaftProgress> latest = Optional.empty();
-    private volatile FencingState lasting = FencingState.FULL;
-    private boolean wasAside;
+    private volatile Optional<RaftProgress> latestProgress = Optional.empty();
+    private volatile FencingState reportableState = FencingState.HEALTHY;
+    private boolean wasFenced;
 
     /**
      * Creates the monitor.
      *
-     * @param certificateEnd supplies the expiry time of the certificate presented to other members, or empty without
+     * @param certificateExpiry supplies the expiry time of the certificate presented to other members, or empty without
      *     TLS
      */
     public HealthMonitor(
-            RaftNode node, MemberReports reports, AlarmRegistry board, Supplier<Optional<Instant>> certificateEnd) {
+            RaftNode node, MemberReports reports, AlarmRegistry alarms, Supplier<Optional<Instant>> certificateExpiry) {
         this.node = node;
-        this.board = board;
-        this.certificateEnd = certificateEnd;
+        this.alarms = alarms;
+        this.certificateExpiry = certificateExpiry;
         this.links = new LinkMonitor(node.id(), LinkProbe::new);
         this.reports = reports;
         this.failover = new FailoverPolicy(
@@ -76,10 +76,10 @@ public final class HealthMonitor implements Closeable {
     }
 
     public HealthMonitor start() {
-        thread.every(TickClock.MILLIS, () -> latest.ifPresent(this::tick));
-        reporter.every(TickClock.MILLIS, () -> {
-            report(lasting);
-            latest = node.progress();
+        thread.schedulePeriodically(TickClock.MILLIS, () -> latestProgress.ifPresent(this::tick));
+        reporter.schedulePeriodically(TickClock.MILLIS, () -> {
+            reportFencingState(reportableState);
+            latestProgress = node.progress();
         });
         return this;
     }
@@ -88,73 +88,73 @@ public final class HealthMonitor implements Closeable {
         ClusterConfiguration members = node.configuration();
         List<MemberStatus> others = reports.snapshot(members, node.id());
         // A single node needs no early warning, so its idle disk may sleep.
-        boolean isProbing = members.all().size() > 1 || rule.impairment().isPresent();
-        Duration ofProbe = isProbing ? disk.tick(progress.awaitedStore().orElse(progress.directory())) : Duration.ZERO;
-        Duration ofLog = writing.tick(progress.written());
-        Duration diskWait = Collections.max(List.of(ofProbe, ofLog, writing.lastStep()));
+        boolean isProbing = members.allMembers().size() > 1 || fencing.impairment().isPresent();
+        Duration probeWait = isProbing ? disk.tick(progress.blockingStoreDirectory().orElse(progress.directory())) : Duration.ZERO;
+        Duration logWait = writeTimer.tick(progress.written());
+        Duration diskWait = Collections.max(List.of(probeWait, logWait, writeTimer.lastStallDuration()));
         int voters = members.voters().size();
-        Optional<Impairment> ofLinks = links.tick(others, voters);
-        Optional<Impairment> fault = ownFault(progress, applying.tick(progress.applied()))
-                .or(this::expiredCertificate)
-                .or(() -> ofLinks);
-        Duration sync = Collections.max(List.of(diskWait, disk.latency()));
-        boolean mustLead = node.leads() && !failover.isWorthIt(sync, fault.isPresent(), others, voters);
-        rule.tick(slowDisk(diskWait).or(() -> fault), mustLead, others, voters);
+        Optional<Impairment> linkFault = links.tick(others, voters);
+        Optional<Impairment> fault = detectLocalFault(progress, applyTimer.tick(progress.applied()))
+                .or(this::detectExpiredCertificate)
+                .or(() -> linkFault);
+        Duration syncLatency = Collections.max(List.of(diskWait, disk.latency()));
+        boolean mustLead = node.isLeader() && !failover.shouldFailOver(syncLatency, fault.isPresent(), others, voters);
+        fencing.tick(detectSlowDisk(diskWait).or(() -> fault), mustLead, others, voters);
 
-        FencingState now = new FencingState(
-                rule.impairment(),
-                rule.isAside(),
-                links.unreachable(others),
+        FencingState state = new FencingState(
+                fencing.impairment(),
+                fencing.isFenced(),
+                links.findUnreachableMembers(others),
                 diskWait,
-                others.isEmpty() ? Duration.ZERO : sync,
+                others.isEmpty() ? Duration.ZERO : syncLatency,
                 FailoverPolicy.quorumSyncLatency(others, voters));
-        node.setParticipation(now);
-        lasting = rule.isLasting() ? now : FencingState.FULL;
+        node.setFencingState(state);
+        reportableState = fencing.isImpairmentPersistent() ? state : FencingState.HEALTHY;
     }
 
-    static boolean isStuck(RaftProgress progress, Duration applyWait) {
-        return applyWait.compareTo(progress.awaitedStore().isPresent() ? STORE_WAIT_MAX : APPLY_MAX) >= 0;
+    static boolean isApplyStalled(RaftProgress progress, Duration applyWait) {
+        return applyWait.compareTo(progress.blockingStoreDirectory().isPresent() ? STORE_WAIT_MAX : APPLY_MAX) >= 0;
     }
 
-    private static Optional<Impairment> slowDisk(Duration diskWait) {
+    private static Optional<Impairment> detectSlowDisk(Duration diskWait) {
         return diskWait.compareTo(WRITE_MAX) < 0
                 ? Optional.empty()
-                : Optional.of(Impairment.forwardingPushes(
+                : Optional.of(Impairment.withPushForwarding(
                         "its disk takes " + diskWait.toSeconds() + " s or more to sync a write"));
     }
 
-    private Optional<Impairment> ownFault(RaftProgress progress, Duration applyWait) {
-        if (isStuck(progress, applyWait)) {
+    private Optional<Impairment> detectLocalFault(RaftProgress progress, Duration applyWait) {
+        if (isApplyStalled(progress, applyWait)) {
             return Optional.of(
-                    Impairment.forwardingPushes("it has applied no log entry for " + applyWait.toSeconds() + " s"));
+                    Impairment.withPushForwarding("it has applied no log entry for " + applyWait.toSeconds() + " s"));
         }
         // Without file descriptors, the node cannot connect to a new leader either.
-        return disk.failure().map(Impairment::refusingPushes);
+        return disk.failure().map(Impairment::withoutPushForwarding);
     }
 
-    private Optional<Impairment> expiredCertificate() {
-        return certificateEnd
+    private Optional<Impairment> detectExpiredCertificate() {
+        return certificateExpiry
                 .get()
                 .filter(Instant.now()::isAfter)
-                .map(end -> Impairment.refusingPushes("its certificate expired at " + end));
+                .map(expiry -> Impairment.withoutPushForwarding("its certificate expired at " + expiry));
     }
 
-    private void report(FencingState now) {
+    private void reportFencingState(FencingState state) {
         String self = node.id().name();
-        if (now.impairment().isPresent()) {
-            board.raise(
+        if (state.impairment().isPresent()) {
+            alarms.raise(
                     Alarm.Kind.IMPAIRED,
                     self,
-                    now.cause().orElseThrow()
-                            + (now.isAside()
+                    state.cause().orElseThrow()
+                            + (state.isFenced()
                                     ? "; it has taken itself out of service, and returns automatically when the cause is resolved"
                                     : "; it stays in service, because taking it out of service could make things worse"));
         } else {
-            board.clear(Alarm.Kind.IMPAIRED, self);
+            alarms.clear(Alarm.Kind.IMPAIRED, self);
         }
-        if (wasAside != now.isAside()) {
-            wasAside = now.isAside();
-            now.asideBecause().ifPresentOrElse(logger::warn, () -> logger.info("this node is back in service"));
+        if (wasFenced != state.isFenced()) {
+            wasFenced = state.isFenced();
+            state.fencingReason().ifPresentOrElse(logger::warn, () -> logger.info("this node is back in service"));
         }
     }
 

@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
  */
 final class LinkMonitor implements Closeable {
     private final NodeId self;
-    private final Function<String, LinkProbe> newProbe;
+    private final Function<String, LinkProbe> probeFactory;
     private final Map<Member, LinkProbe> probes = new HashMap<>();
 
-    LinkMonitor(NodeId self, Function<String, LinkProbe> newProbe) {
+    LinkMonitor(NodeId self, Function<String, LinkProbe> probeFactory) {
         this.self = self;
-        this.newProbe = newProbe;
+        this.probeFactory = probeFactory;
     }
 
     Optional<Impairment> tick(List<MemberStatus> others, int voters) {
@@ -36,19 +36,19 @@ final class LinkMonitor implements Closeable {
             }
         });
         probes.keySet().retainAll(members);
-        others.forEach(other -> probe(other).tick(other.responses()));
-        List<String> cut = others.stream()
+        others.forEach(other -> getOrCreateProbe(other).tick(other.isResponding()));
+        List<String> partitionedVoters = others.stream()
                 .filter(other -> other.isVoter() && cannotReachThisNode(other))
                 .map(voter -> voter.member().name())
                 .toList();
-        return cut.isEmpty() || voters - cut.size() >= QuorumSafety.majorityOf(voters)
+        return partitionedVoters.isEmpty() || voters - partitionedVoters.size() >= QuorumSafety.quorumSizeOf(voters)
                 ? Optional.empty()
-                : Optional.of(Impairment.forwardingPushes(String.join(" and ", cut) + " cannot reach its admin port"));
+                : Optional.of(Impairment.withPushForwarding(String.join(" and ", partitionedVoters) + " cannot reach its admin port"));
     }
 
-    Set<NodeId> unreachable(List<MemberStatus> others) {
+    Set<NodeId> findUnreachableMembers(List<MemberStatus> others) {
         return others.stream()
-                .filter(other -> probe(other).isCut())
+                .filter(other -> getOrCreateProbe(other).isLinkDown())
                 .map(other -> other.member().id())
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -58,12 +58,12 @@ final class LinkMonitor implements Closeable {
      * startup, which may be outdated.
      */
     private boolean cannotReachThisNode(MemberStatus other) {
-        return other.nowNanos() - other.steadySinceNanos() > MemberStatus.RECENT.toNanos()
-                && other.recent().filter(report -> report.cannotReach(self)).isPresent();
+        return other.nowNanos() - other.stableSinceNanos() > MemberStatus.RECENT_AGE_MAX.toNanos()
+                && other.recentReport().filter(report -> report.cannotReach(self)).isPresent();
     }
 
-    private LinkProbe probe(MemberStatus other) {
-        return probes.computeIfAbsent(other.member(), member -> newProbe.apply(member.adminAddress()));
+    private LinkProbe getOrCreateProbe(MemberStatus other) {
+        return probes.computeIfAbsent(other.member(), member -> probeFactory.apply(member.adminAddress()));
     }
 
     @Override

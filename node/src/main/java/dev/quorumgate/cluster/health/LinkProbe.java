@@ -15,48 +15,48 @@ import java.util.Optional;
  * member is not mistaken for a broken link, as it would be with requests. Not thread-safe.
  */
 class LinkProbe implements Closeable {
-    private static final int WAIT_TICKS = 3;
-    private static final int LOSSES_OF_A_CUT = 4;
+    private static final int CONNECT_TIMEOUT_TICKS = 3;
+    private static final int FAILURE_THRESHOLD = 4;
 
     private final String address;
-    private final Deque<Optional<SocketChannel>> byTick = new ArrayDeque<>();
-    private long lostInARow;
+    private final Deque<Optional<SocketChannel>> attempts = new ArrayDeque<>();
+    private long consecutiveFailures;
 
     LinkProbe(String address) {
         this.address = address;
     }
 
-    boolean isCut() {
-        return lostInARow >= LOSSES_OF_A_CUT;
+    boolean isLinkDown() {
+        return consecutiveFailures >= FAILURE_THRESHOLD;
     }
 
     /**
      * Evaluates the oldest connection attempt, and starts a new attempt unless the member is responding to requests.
      */
-    void tick(boolean responds) {
-        if (byTick.size() == WAIT_TICKS) {
-            byTick.remove().ifPresent(socket -> lostInARow = finish(socket) ? 0 : lostInARow + 1);
+    void tick(boolean isResponding) {
+        if (attempts.size() == CONNECT_TIMEOUT_TICKS) {
+            attempts.remove().ifPresent(socket -> consecutiveFailures = finishConnectAndClose(socket) ? 0 : consecutiveFailures + 1);
         }
-        if (responds) {
-            lostInARow = 0;
+        if (isResponding) {
+            consecutiveFailures = 0;
         }
-        byTick.add(responds ? Optional.empty() : begin());
+        attempts.add(isResponding ? Optional.empty() : startConnectAttempt());
     }
 
-    private Optional<SocketChannel> begin() {
-        List<InetSocketAddress> targets = DnsCache.lastGood(address);
+    private Optional<SocketChannel> startConnectAttempt() {
+        List<InetSocketAddress> targets = DnsCache.cachedAddresses(address);
         // With several addresses, the member's listen address is unknown.
         if (targets.size() != 1) {
             return Optional.empty();
         }
         try {
-            return Optional.of(connecting(SocketChannel.open(), targets.get(0)));
+            return Optional.of(connectNonBlocking(SocketChannel.open(), targets.get(0)));
         } catch (IOException e) {
             return Optional.empty(); // a lack of file descriptors says nothing about the link
         }
     }
 
-    private static SocketChannel connecting(SocketChannel socket, InetSocketAddress target) throws IOException {
+    private static SocketChannel connectNonBlocking(SocketChannel socket, InetSocketAddress target) throws IOException {
         try {
             socket.configureBlocking(false);
             socket.connect(target);
@@ -67,7 +67,7 @@ class LinkProbe implements Closeable {
     }
 
     /** Closes a socket, and returns whether it was connected. */
-    private static boolean finish(SocketChannel socket) {
+    private static boolean finishConnectAndClose(SocketChannel socket) {
         try (socket) {
             return socket.finishConnect();
         } catch (IOException e) {
@@ -77,6 +77,6 @@ class LinkProbe implements Closeable {
 
     @Override
     public void close() {
-        byTick.forEach(socket -> socket.ifPresent(LinkProbe::finish));
+        attempts.forEach(socket -> socket.ifPresent(LinkProbe::finishConnectAndClose));
     }
 }

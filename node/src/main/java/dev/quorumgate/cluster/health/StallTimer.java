@@ -8,23 +8,23 @@ import java.time.Duration;
  * thread-safe.
  */
 final class StallTimer {
-    private RaftProgress.Stage before = new RaftProgress.Stage(-1, false);
-    private long ticks;
-    private long ticksOfLastStep;
+    private RaftProgress.Stage previous = new RaftProgress.Stage(-1, false);
+    private long stallTicks;
+    private long lastStallTicks;
 
-    Duration tick(RaftProgress.Stage now) {
-        if (!now.equals(before)) {
-            ticksOfLastStep = ticks;
-        } else if (!now.hasWork()) {
-            ticksOfLastStep = 0;
+    Duration tick(RaftProgress.Stage current) {
+        if (!current.equals(previous)) {
+            lastStallTicks = stallTicks;
+        } else if (!current.hasPendingEntries()) {
+            lastStallTicks = 0;
         }
-        ticks = now.hasWork() && now.equals(before) ? ticks + 1 : 0;
-        before = now;
-        return Duration.ofMillis(ticks * TickClock.MILLIS);
+        stallTicks = current.hasPendingEntries() && current.equals(previous) ? stallTicks + 1 : 0;
+        previous = current;
+        return Duration.ofMillis(stallTicks * TickClock.MILLIS);
     }
 
     /** Returns how long the log stage was stalled before it last made progress, or zero once the stage is idle. */
-    Duration lastStep() {
-        return Duration.ofMillis(ticksOfLastStep * TickClock.MILLIS);
+    Duration lastStallDuration() {
+        return Duration.ofMillis(lastStallTicks * TickClock.MILLIS);
     }
 }

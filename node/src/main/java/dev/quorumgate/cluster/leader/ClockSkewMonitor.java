@@ -27,42 +27,42 @@ final class ClockSkewMonitor {
      * The number of consecutive equal results before an alarm is raised or cleared, because a single response may be
      * delayed.
      */
-    private static final int TIMES = 3;
+    private static final int STREAK_MIN = 3;
 
     private final String self;
-    private final AlarmRegistry board;
+    private final AlarmRegistry alarms;
 
     /**
      * The number of consecutive skewed clock readings per member. A negative value counts consecutive accurate
      * readings.
      */
-    private final Map<String, Integer> rows = new ConcurrentHashMap<>();
+    private final Map<String, Integer> streaks = new ConcurrentHashMap<>();
 
-    ClockSkewMonitor(String self, AlarmRegistry board) {
+    ClockSkewMonitor(String self, AlarmRegistry alarms) {
         this.self = self;
-        this.board = board;
+        this.alarms = alarms;
     }
 
     /**
      * Compares a member's clock with the local clock, and updates the member's alarm.
      *
-     * @param asked the local time at which the request was sent
-     * @param otherClock the member's time when it responded
-     * @param way the round-trip time of the request
+     * @param requestTime the local time at which the request was sent
+     * @param memberTime the member's time when it responded
+     * @param roundTrip the round-trip time of the request
      */
-    void compare(String member, Instant asked, Instant otherClock, Duration way) {
-        Duration ahead = Duration.between(asked.plus(way.dividedBy(2)), otherClock);
-        boolean isWrong = ahead.abs().compareTo(TOLERANCE.plus(way.dividedBy(2))) > 0;
-        int row = rows.merge(member, isWrong ? 1 : -1, (before, step) -> before * step > 0 ? before + step : step);
-        if (row >= TIMES) {
-            board.raise(
+    void compareMemberClock(String member, Instant requestTime, Instant memberTime, Duration roundTrip) {
+        Duration ahead = Duration.between(requestTime.plus(roundTrip.dividedBy(2)), memberTime);
+        boolean isSkewed = ahead.abs().compareTo(TOLERANCE.plus(roundTrip.dividedBy(2))) > 0;
+        int streak = streaks.merge(member, isSkewed ? 1 : -1, (previous, step) -> previous * step > 0 ? previous + step : step);
+        if (streak >= STREAK_MIN) {
+            alarms.raise(
                     Alarm.Kind.CLOCK_SKEW,
                     member,
-                    "its clock is " + seconds(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
+                    "its clock is " + formatSeconds(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
                             + " the clock of the leader, " + self
                             + "; push timestamps come from the leader, so check which clock is right, and synchronize all nodes with NTP");
-        } else if (row <= -TIMES) {
-            board.clear(Alarm.Kind.CLOCK_SKEW, member);
+        } else if (streak <= -STREAK_MIN) {
+            alarms.clear(Alarm.Kind.CLOCK_SKEW, member);
         }
     }
 
@@ -72,35 +72,35 @@ final class ClockSkewMonitor {
      */
     void compareClusterTime(Duration ahead) {
         if (ahead.compareTo(AHEAD_MAX) > 0) {
-            board.raise(
+            alarms.raise(
                     Alarm.Kind.CLOCK_SKEW,
                     self,
-                    "cluster time is " + Quantities.shortText(ahead)
+                    "cluster time is " + Quantities.formatShortDuration(ahead)
                             + " ahead of its clock, so push times do not advance and jobs do not become overdue. If the clock is wrong, correct it. Otherwise wait until the clock catches up, or see 'quorumgate backup rewind --help'");
         } else {
-            board.clear(Alarm.Kind.CLOCK_SKEW, self);
+            alarms.clear(Alarm.Kind.CLOCK_SKEW, self);
         }
     }
 
     /** Returns false if the latest comparison found the member's clock skewed. */
-    boolean isRight(String member) {
-        return member.equals(self) ? !board.has(Alarm.Kind.CLOCK_SKEW, self) : rows.getOrDefault(member, -1) < 0;
+    boolean isClockInSync(String member) {
+        return member.equals(self) ? !alarms.isRaised(Alarm.Kind.CLOCK_SKEW, self) : streaks.getOrDefault(member, -1) < 0;
     }
 
     /**
      * Discards the readings and alarms of all members except the given ones. The clock of a removed or unresponsive
      * member can no longer be checked.
      */
-    void keepOnly(Set<String> members) {
-        for (String member : List.copyOf(rows.keySet())) {
+    void retainMembers(Set<String> members) {
+        for (String member : List.copyOf(streaks.keySet())) {
             if (!members.contains(member)) {
-                rows.remove(member);
-                board.clear(Alarm.Kind.CLOCK_SKEW, member);
+                streaks.remove(member);
+                alarms.clear(Alarm.Kind.CLOCK_SKEW, member);
             }
         }
     }
 
-    private static String seconds(Duration duration) {
+    private static String formatSeconds(Duration duration) {
         return duration.toSeconds() + "." + duration.toMillisPart() / 100 + " s";
     }
 }

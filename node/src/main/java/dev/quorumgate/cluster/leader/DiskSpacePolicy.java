@@ -20,22 +20,22 @@ final class DiskSpacePolicy {
     /**
      * The disk and memory status of a voter.
      *
-     * @param full true if the voter has raised {@code NOSPACE}
+     * @param diskFull true if the voter has raised {@code NOSPACE}
      * @param outOfMemory true if the voter has raised {@code NOMEMORY}
-     * @param silent true if the voter has not responded recently
+     * @param unresponsive true if the voter has not responded recently
      */
-    record Voter(String name, boolean full, boolean outOfMemory, boolean silent, Optional<NodeReport.Disk> disk) {
-        private String description() {
-            return disk.map(known -> name + " (" + ByteCount.text(known.freeBytes()) + " free, "
-                            + ByteCount.text(known.reserveBytes()) + " must stay free)")
+    record Voter(String name, boolean diskFull, boolean outOfMemory, boolean unresponsive, Optional<NodeReport.Disk> disk) {
+        private String describeDiskSpace() {
+            return disk.map(space -> name + " (" + ByteCount.format(space.freeBytes()) + " free, "
+                            + ByteCount.format(space.reserveBytes()) + " must stay free)")
                     .orElse(name);
         }
     }
 
     /** Returns why pushes must be rejected, or empty if they can be accepted. */
-    static Optional<String> refusal(List<Voter> voters) {
+    static Optional<String> findRejectionReason(List<Voter> voters) {
         List<String> outOfMemory = voters.stream()
-                .filter(voter -> voter.outOfMemory && !voter.silent)
+                .filter(voter -> voter.outOfMemory && !voter.unresponsive)
                 .map(Voter::name)
                 .sorted()
                 .toList();
@@ -44,26 +44,26 @@ final class DiskSpacePolicy {
                     + " is nearly full; delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING
                     + "). Scrapes and deletions still work");
         }
-        int majority = QuorumSafety.majorityOf(voters.size());
-        long withRoom =
-                voters.stream().filter(voter -> !voter.full && !voter.silent).count();
-        List<String> full = voters.stream()
-                .filter(Voter::full)
-                .map(Voter::description)
+        int quorumSize = QuorumSafety.quorumSizeOf(voters.size());
+        long votersWithSpace =
+                voters.stream().filter(voter -> !voter.diskFull && !voter.unresponsive).count();
+        List<String> diskFull = voters.stream()
+                .filter(Voter::diskFull)
+                .map(Voter::describeDiskSpace)
                 .sorted()
                 .toList();
-        List<String> silent = voters.stream()
-                .filter(voter -> voter.silent && !voter.full)
+        List<String> unresponsive = voters.stream()
+                .filter(voter -> voter.unresponsive && !voter.diskFull)
                 .map(Voter::name)
                 .sorted()
                 .toList();
         // Unresponsive voters alone are no reason to reject pushes: replication itself detects a loss of quorum.
-        if (full.isEmpty() || withRoom >= majority) {
+        if (diskFull.isEmpty() || votersWithSpace >= quorumSize) {
             return Optional.empty();
         }
-        return Optional.of((full.size() == 1 ? "the disk of " : "the disks of ") + String.join(", ", full)
-                + (full.size() == 1 ? " is" : " are") + " nearly full"
-                + (silent.isEmpty() ? "" : ", and there is no response from " + String.join(", ", silent))
+        return Optional.of((diskFull.size() == 1 ? "the disk of " : "the disks of ") + String.join(", ", diskFull)
+                + (diskFull.size() == 1 ? " is" : " are") + " nearly full"
+                + (unresponsive.isEmpty() ? "" : ", and there is no response from " + String.join(", ", unresponsive))
                 + "; free some space there. Scrapes and deletions still work");
     }
 }

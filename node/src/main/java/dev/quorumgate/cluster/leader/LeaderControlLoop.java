@@ -22,65 +22,65 @@ import java.util.stream.Collectors;
  */
 public final class LeaderControlLoop implements ReportPoller.Listener {
     private final ClusterPeers peers;
-    private final AlarmRegistry board;
+    private final AlarmRegistry alarms;
     private final PushAdmission admission;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoTime;
     private final ClockSkewMonitor clocks;
     private final LeaderHandover handover;
-    private LeaderTerm tenure;
+    private LeaderTerm leaderTerm;
 
     public LeaderControlLoop(
-            ClusterPeers peers, AlarmRegistry board, PushAdmission admission, LongSupplier nanos, Executor thread) {
+            ClusterPeers peers, AlarmRegistry alarms, PushAdmission admission, LongSupplier nanoTime, Executor thread) {
         this.peers = peers;
-        this.board = board;
+        this.alarms = alarms;
         this.admission = admission;
-        this.nanos = nanos;
-        this.clocks = new ClockSkewMonitor(peers.local().self().name(), board);
-        this.handover = new LeaderHandover(peers, nanos, thread);
-        this.tenure = new LeaderTerm(0, nanos.getAsLong(), TableQuota.UNLIMITED);
+        this.nanoTime = nanoTime;
+        this.clocks = new ClockSkewMonitor(peers.localState().self().name(), alarms);
+        this.handover = new LeaderHandover(peers, nanoTime, thread);
+        this.leaderTerm = new LeaderTerm(0, nanoTime.getAsLong(), TableQuota.UNLIMITED);
     }
 
     @Override
-    public boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> fresh) {
-        tenure = tenure.next(local, nanos.getAsLong());
-        admission.decide(local, own(local.self().name(), local.disk()), others, tenure);
-        if (admission.knowsEntryLimits()) {
-            peers.recordFormat();
+    public boolean onStatusUpdate(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse) {
+        leaderTerm = leaderTerm.advance(local, nanoTime.getAsLong());
+        admission.updateLimits(local, localVoterStatus(local.self().name(), local.disk()), others, leaderTerm);
+        if (admission.hasEntryLimits()) {
+            peers.recordLogFormat();
         }
         List<MemberStatus> followers = others.stream()
-                .filter(other -> local.leads() && other.isVoter())
+                .filter(other -> local.isLeader() && other.isVoter())
                 .toList();
-        compareClocks(followers, fresh);
-        clocks.compareClusterTime(local.leads() ? local.timeAhead() : Duration.ZERO);
-        handover.check(
-                local.isDrained(), board.has(Alarm.Kind.CORRUPT, local.self().name()), followers, tenure);
-        return admission.refusesPushesBecause().isPresent();
+        compareClocks(followers, newResponse);
+        clocks.compareClusterTime(local.isLeader() ? local.timeAhead() : Duration.ZERO);
+        handover.transferIfNeeded(
+                local.isDrained(), alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()), followers, leaderTerm);
+        return admission.pushRejectionReason().isPresent();
     }
 
     /**
      * Returns whether the member's clock was in sync at the latest comparison, or true if there was no recent
      * comparison. Thread-safe.
      */
-    public boolean isClockRight(String member) {
-        return clocks.isRight(member);
+    public boolean isClockInSync(String member) {
+        return clocks.isClockInSync(member);
     }
 
-    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Response> fresh) {
-        Set<String> heard = followers.stream()
-                .filter(tenure::hears)
+    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Response> newResponse) {
+        Set<String> responsive = followers.stream()
+                .filter(leaderTerm::hasRecentReport)
                 .map(follower -> follower.member().name())
                 .collect(Collectors.toSet());
-        clocks.keepOnly(heard);
-        fresh.ifPresent(response -> {
+        clocks.retainMembers(responsive);
+        newResponse.ifPresent(response -> {
             String member = response.report().self().name();
-            if (heard.contains(member)) {
-                clocks.compare(member, response.askedAt(), response.report().clock(), response.roundTrip());
+            if (responsive.contains(member)) {
+                clocks.compareMemberClock(member, response.requestedAt(), response.report().wallClockTime(), response.roundTripTime());
             }
         });
     }
 
-    private DiskSpacePolicy.Voter own(String self, NodeReport.Disk disk) {
-        boolean isFull = board.has(Alarm.Kind.NOSPACE, self);
-        return new DiskSpacePolicy.Voter(self, isFull, board.has(Alarm.Kind.NOMEMORY, self), false, Optional.of(disk));
+    private DiskSpacePolicy.Voter localVoterStatus(String self, NodeReport.Disk disk) {
+        boolean isFull = alarms.isRaised(Alarm.Kind.NOSPACE, self);
+        return new DiskSpacePolicy.Voter(self, isFull, alarms.isRaised(Alarm.Kind.NOMEMORY, self), false, Optional.of(disk));
     }
 }

@@ -27,7 +27,7 @@ final class LeaderHandover {
      * The initial backoff after a failed leadership transfer. The backoff doubles after each failure, because a
      * transfer blocks all writes.
      */
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(2);
 
     private static final int DOUBLINGS_MAX = 5;
 
@@ -35,64 +35,64 @@ final class LeaderHandover {
      * The minimum time as leader before a broken link causes a transfer. Prevents flapping if two nodes each reach a
      * member that the other cannot.
      */
-    private static final Duration TENURE_MIN = Duration.ofSeconds(20);
+    private static final Duration TIME_AS_LEADER_MIN = Duration.ofSeconds(20);
 
     private final ClusterPeers peers;
-    private final LongSupplier nanos;
+    private final LongSupplier nanoTime;
     private final Executor thread;
-    private boolean isUnderWay;
+    private boolean isInProgress;
     private int failures;
-    private long nextNanos;
+    private long nextAttemptNanos;
 
-    LeaderHandover(ClusterPeers peers, LongSupplier nanos, Executor thread) {
+    LeaderHandover(ClusterPeers peers, LongSupplier nanoTime, Executor thread) {
         this.peers = peers;
-        this.nanos = nanos;
+        this.nanoTime = nanoTime;
         this.thread = thread;
-        this.nextNanos = nanos.getAsLong();
+        this.nextAttemptNanos = nanoTime.getAsLong();
     }
 
     /** Transfers leadership to a ready voter if necessary. Without a candidate, this node remains the leader. */
-    void check(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm tenure) {
-        if (isUnderWay || nextNanos - nanos.getAsLong() > 0) {
+    void transferIfNeeded(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm leaderTerm) {
+        if (isInProgress || nextAttemptNanos - nanoTime.getAsLong() > 0) {
             return;
         }
         voters.stream()
-                .filter(tenure::hears)
-                .flatMap(voter -> voter.recent().stream())
-                .filter(voter -> isDrained || !voter.has(Alarm.Kind.CORRUPT))
+                .filter(leaderTerm::hasRecentReport)
+                .flatMap(voter -> voter.recentReport().stream())
+                .filter(voter -> isDrained || !voter.hasAlarm(Alarm.Kind.CORRUPT))
                 .filter(voter ->
-                        isDrained || isCorrupt || voters.stream().anyMatch(other -> bridges(voter, other, tenure)))
-                .filter(voter -> voter.isReady() && voter.impairedBecause().isEmpty())
-                .max(Comparator.comparing((NodeReport voter) -> !voter.has(Alarm.Kind.NOSPACE))
-                        .thenComparing(voter -> !voter.has(Alarm.Kind.CORRUPT))
+                        isDrained || isCorrupt || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
+                .filter(voter -> voter.isReady() && voter.impairmentReason().isEmpty())
+                .max(Comparator.comparing((NodeReport voter) -> !voter.hasAlarm(Alarm.Kind.NOSPACE))
+                        .thenComparing(voter -> !voter.hasAlarm(Alarm.Kind.CORRUPT))
                         .thenComparing(NodeReport::appliedIndex))
-                .ifPresent(next -> transferTo(next.self().id(), isDrained || isCorrupt));
+                .ifPresent(successor -> transferTo(successor.self().id(), isDrained || isCorrupt));
     }
 
     /**
      * Returns whether the voter is in contact with a leaderless member that has no contact with this node. A member
      * that can reach this node, but cannot be reached, would not benefit from another leader.
      */
-    private static boolean bridges(NodeReport voter, MemberStatus other, LeaderTerm tenure) {
-        return other.nowNanos() - tenure.sinceNanos() > TENURE_MIN.toNanos()
-                && voter.leaderless().contains(other.member().id())
-                && !tenure.hears(other)
+    private static boolean canReachPartitionedMember(NodeReport voter, MemberStatus other, LeaderTerm leaderTerm) {
+        return other.nowNanos() - leaderTerm.sinceNanos() > TIME_AS_LEADER_MIN.toNanos()
+                && voter.leaderlessMembers().contains(other.member().id())
+                && !leaderTerm.hasRecentReport(other)
                 && !other.isLeaderless();
     }
 
-    private void transferTo(NodeId next, boolean isUnfit) {
-        isUnderWay = true;
-        String why = "transferring leadership" + (isUnfit ? "" : " to a node that reaches more members");
+    private void transferTo(NodeId successor, boolean isDrainedOrCorrupt) {
+        isInProgress = true;
+        String message = "transferring leadership" + (isDrainedOrCorrupt ? "" : " to a node that reaches more members");
         Futures.whenDone(
-                peers.transferLeadership(next, TIMEOUT),
-                (done, failure) -> thread.execute(() -> {
-                    isUnderWay = false;
+                peers.transferLeadership(successor, TIMEOUT),
+                (ignored, failure) -> thread.execute(() -> {
+                    isInProgress = false;
                     failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
-                    nextNanos = nanos.getAsLong() + (failures == 0 ? 0 : PAUSE.toNanos() << (failures - 1));
+                    nextAttemptNanos = nanoTime.getAsLong() + (failures == 0 ? 0 : INITIAL_BACKOFF.toNanos() << (failures - 1));
                     logger.atInfo()
-                            .addKeyValue("to", next.name())
-                            .addKeyValue("result", failure == null ? "done" : Futures.cause(failure))
-                            .log(why);
+                            .addKeyValue("to", successor.name())
+                            .addKeyValue("result", failure == null ? "done" : Futures.unwrap(failure))
+                            .log(message);
                 }));
     }
 }

@@ -15,11 +15,11 @@ import java.util.Optional;
  *     because of brief memory pressure
  */
 record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
-    LeaderTerm next(LocalState local, long nowNanos) {
+    LeaderTerm advance(LocalState local, long nowNanos) {
         if (local.leaderTerm() != term) {
             return new LeaderTerm(local.leaderTerm(), nowNanos, local.quota());
         }
-        boolean hasInherited = local.leads() && !inheritedQuota.equals(TableQuota.UNLIMITED);
+        boolean hasInherited = local.isLeader() && !inheritedQuota.equals(TableQuota.UNLIMITED);
         return hasInherited ? this : new LeaderTerm(term, sinceNanos, local.quota());
     }
 
@@ -28,19 +28,19 @@ record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
      * because the member will return.
      */
     Optional<NodeReport> reportOf(MemberStatus member) {
-        return member.askedSince(sinceNanos);
+        return member.reportRequestedSince(sinceNanos);
     }
 
-    boolean hears(MemberStatus member) {
-        return reportOf(member).isPresent() && member.recent().isPresent();
+    boolean hasRecentReport(MemberStatus member) {
+        return reportOf(member).isPresent() && member.recentReport().isPresent();
     }
 
-    boolean isSilent(MemberStatus member) {
-        return !hears(member) && member.nowNanos() - sinceNanos > MemberStatus.RECENT.toNanos();
+    boolean isUnresponsive(MemberStatus member) {
+        return !hasRecentReport(member) && member.nowNanos() - sinceNanos > MemberStatus.RECENT_AGE_MAX.toNanos();
     }
 
     /** Returns whether the member's first status report of this term may still arrive. */
-    boolean awaits(MemberStatus member) {
-        return reportOf(member).isEmpty() && !(member.isVoter() ? isSilent(member) : member.hasFailedSince(sinceNanos));
+    boolean isAwaitingReport(MemberStatus member) {
+        return reportOf(member).isEmpty() && !(member.isVoter() ? isUnresponsive(member) : member.hasFailedSince(sinceNanos));
     }
 }

@@ -17,29 +17,29 @@ import java.util.function.Supplier;
  */
 public final class PushAdmission implements WriteAdmission {
     /** How long the leader's decision to reject pushes remains valid. The leader resends the decision every second. */
-    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DECISION_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long trashBytes;
     private final long senderBytes;
-    private final Supplier<NodeReport.Heap> ownHeap;
-    private final Runnable askOthers;
+    private final Supplier<NodeReport.Heap> localHeap;
+    private final Runnable pollMembers;
     private volatile WriteLimits limits = WriteLimits.UNKNOWN;
-    private volatile Decision received = new Decision(false, -1, System.nanoTime());
+    private volatile LeaderDecision leaderDecision = new LeaderDecision(false, -1, System.nanoTime());
 
-    private record Decision(boolean refused, long term, long atNanos) {}
+    private record LeaderDecision(boolean refused, long term, long atNanos) {}
 
     /**
      * Creates an instance whose write limits are not yet known.
      *
      * @param trashBytes the value of {@code --storage.trash-size}
      * @param senderBytes the value of {@code --otlp.sender-memory}
-     * @param askOthers polls the other members for their status reports immediately
+     * @param pollMembers polls the other members for their status reports immediately
      */
-    public PushAdmission(long trashBytes, long senderBytes, Supplier<NodeReport.Heap> ownHeap, Runnable askOthers) {
+    public PushAdmission(long trashBytes, long senderBytes, Supplier<NodeReport.Heap> localHeap, Runnable pollMembers) {
         this.senderBytes = senderBytes;
-        this.ownHeap = ownHeap;
+        this.localHeap = localHeap;
         this.trashBytes = trashBytes;
-        this.askOthers = askOthers;
+        this.pollMembers = pollMembers;
     }
 
     /**
@@ -55,17 +55,17 @@ public final class PushAdmission implements WriteAdmission {
 
     @Override
     public TableQuota tableQuota() {
-        return ownHeap.get().tables(senderBytes).min(limits.quotaOfOthers());
+        return localHeap.get().tableQuota(senderBytes).min(limits.peerQuota());
     }
 
     @Override
-    public long unpackedBytesMax() {
-        return HeapBudgets.unpackedBytesMax(tableQuota());
+    public long uncompressedBytesMax() {
+        return HeapBudgets.uncompressedBytesMax(tableQuota());
     }
 
     @Override
-    public void askOthers() {
-        askOthers.run();
+    public void requestMemberLimits() {
+        pollMembers.run();
     }
 
     /**
@@ -73,15 +73,15 @@ public final class PushAdmission implements WriteAdmission {
      * size limits, and an oversized entry would block all further replication to a member.
      */
     @Override
-    public Optional<String> refusesEntryBecause(int bytes) {
+    public Optional<String> entryRejectionReason(int bytes) {
         return limits.entry()
                 .filter(limit -> bytes > limit.bytes())
-                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.smallest() + " can store "
+                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.limitingVoter() + " can store "
                         + limit.bytes() + "; push less at a time, or give all nodes the same --push.max-body-size");
     }
 
     @Override
-    public boolean knowsEntryLimits() {
+    public boolean hasEntryLimits() {
         return limits.entry().isPresent();
     }
 
@@ -91,24 +91,24 @@ public final class PushAdmission implements WriteAdmission {
     }
 
     @Override
-    public Optional<String> refusesPushesBecause() {
+    public Optional<String> pushRejectionReason() {
         return limits.refusal();
     }
 
     /** Returns whether the cluster is rejecting pushes, as far as this node knows. */
-    public boolean refusesPushes() {
-        Decision latest = received;
-        return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < VALID_NANOS);
+    public boolean isRejectingPushes() {
+        LeaderDecision latest = leaderDecision;
+        return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < DECISION_TTL_NANOS);
     }
 
-    void decide(LocalState local, DiskSpacePolicy.Voter own, List<MemberStatus> others, LeaderTerm tenure) {
-        limits = WriteLimits.of(local, own, others, tenure, senderBytes);
+    void updateLimits(LocalState local, DiskSpacePolicy.Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm) {
+        limits = WriteLimits.of(local, localVoter, others, leaderTerm, senderBytes);
     }
 
     /** Records whether the leader is rejecting pushes. Ignores a decision from an earlier term. */
-    public synchronized void receive(boolean refused, long term) {
-        if (term >= received.term) {
-            received = new Decision(refused, term, System.nanoTime());
+    public synchronized void recordLeaderDecision(boolean refused, long term) {
+        if (term >= leaderDecision.term) {
+            leaderDecision = new LeaderDecision(refused, term, System.nanoTime());
         }
     }
 }

@@ -17,53 +17,53 @@ import java.util.stream.Stream;
  *
  * @param refusal the reason for rejecting pushes, or empty if they are accepted or this node is a follower
  * @param entry the log entry limits, or empty on a follower and while a new leader awaits a report
- * @param quotaOfOthers the smallest table quota of the other members. Followers also compute it, because a new leader
+ * @param peerQuota the smallest table quota of the other members. Followers also compute it, because a new leader
  *     appends entries before its first poll
  */
-record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQuota quotaOfOthers) {
+record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQuota peerQuota) {
     static final WriteLimits UNKNOWN = new WriteLimits(Optional.empty(), Optional.empty(), TableQuota.UNLIMITED);
 
     /**
      * The largest log entry that all voters can store, the voter that imposes this limit, and the highest log format
      * that all members can read.
      */
-    record EntryLimit(int bytes, String smallest, int format) {}
+    record EntryLimit(int bytes, String limitingVoter, int format) {}
 
-    static WriteLimits of(LocalState local, Voter own, List<MemberStatus> others, LeaderTerm tenure, long senderBytes) {
+    static WriteLimits of(LocalState local, Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm, long senderBytes) {
         // A member that has not reported its heap size may have the smallest heap.
         TableQuota quota = others.stream()
-                .map(other -> tenure.reportOf(other).flatMap(NodeReport::heap))
-                .map(heap -> heap.map(known -> known.tables(senderBytes)).orElse(tenure.inheritedQuota()))
+                .map(other -> leaderTerm.reportOf(other).flatMap(NodeReport::heap))
+                .map(heap -> heap.map(reported -> reported.tableQuota(senderBytes)).orElse(leaderTerm.inheritedQuota()))
                 .reduce(TableQuota.UNLIMITED, TableQuota::min);
-        if (!local.leads()) {
+        if (!local.isLeader()) {
             return new WriteLimits(Optional.empty(), Optional.empty(), quota);
         }
         Stream<Voter> voters = Stream.concat(
-                local.members().isVoter(local.self()) ? Stream.of(own) : Stream.empty(),
-                others.stream().filter(MemberStatus::isVoter).map(other -> voter(other, tenure)));
-        return new WriteLimits(DiskSpacePolicy.refusal(voters.toList()), entryLimit(local, others, tenure), quota);
+                local.members().isVoter(local.self()) ? Stream.of(localVoter) : Stream.empty(),
+                others.stream().filter(MemberStatus::isVoter).map(other -> toVoterStatus(other, leaderTerm)));
+        return new WriteLimits(DiskSpacePolicy.findRejectionReason(voters.toList()), computeEntryLimit(local, others, leaderTerm), quota);
     }
 
-    private static Voter voter(MemberStatus voter, LeaderTerm tenure) {
-        Optional<NodeReport> report = tenure.reportOf(voter);
+    private static Voter toVoterStatus(MemberStatus voter, LeaderTerm leaderTerm) {
+        Optional<NodeReport> report = leaderTerm.reportOf(voter);
         return new Voter(
                 voter.member().name(),
-                report.filter(each -> each.has(Alarm.Kind.NOSPACE)).isPresent(),
-                report.filter(each -> each.has(Alarm.Kind.NOMEMORY)).isPresent(),
-                tenure.isSilent(voter),
+                report.filter(each -> each.hasAlarm(Alarm.Kind.NOSPACE)).isPresent(),
+                report.filter(each -> each.hasAlarm(Alarm.Kind.NOMEMORY)).isPresent(),
+                leaderTerm.isUnresponsive(voter),
                 report.map(NodeReport::disk));
     }
 
-    private static Optional<EntryLimit> entryLimit(LocalState local, List<MemberStatus> others, LeaderTerm tenure) {
-        if (others.stream().anyMatch(tenure::awaits)) {
+    private static Optional<EntryLimit> computeEntryLimit(LocalState local, List<MemberStatus> others, LeaderTerm leaderTerm) {
+        if (others.stream().anyMatch(leaderTerm::isAwaitingReport)) {
             return Optional.empty();
         }
         int format = others.stream()
-                .mapToInt(other -> formatOf(other, local, tenure))
+                .mapToInt(other -> allowedLogFormat(other, local, leaderTerm))
                 .reduce(Integer.MAX_VALUE, Math::min);
         return others.stream()
                 .filter(MemberStatus::isVoter)
-                .flatMap(voter -> tenure.reportOf(voter).stream())
+                .flatMap(voter -> leaderTerm.reportOf(voter).stream())
                 .filter(report -> report.entryBytesMax() > 0) // versions that report no limit share a fixed limit
                 .map(voter -> new EntryLimit(voter.entryBytesMax(), voter.self().name(), format))
                 .min(Comparator.comparing(EntryLimit::bytes))
@@ -76,10 +76,10 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
      * cluster does not wait for its voters to open their data, because it would reject its first requests. A non-voter
      * imposes no limit until it has responded.
      */
-    private static int formatOf(MemberStatus member, LocalState local, LeaderTerm tenure) {
+    private static int allowedLogFormat(MemberStatus member, LocalState local, LeaderTerm leaderTerm) {
         boolean mayBeRolledBack = !member.isRunning() && local.recordedFormat() > LogFormat.READ_BY_ALL;
-        return member.isVoter() && (tenure.isSilent(member) || mayBeRolledBack)
+        return member.isVoter() && (leaderTerm.isUnresponsive(member) || mayBeRolledBack)
                 ? 0
-                : tenure.reportOf(member).map(NodeReport::logFormatMax).orElse(Integer.MAX_VALUE);
+                : leaderTerm.reportOf(member).map(NodeReport::logFormatMax).orElse(Integer.MAX_VALUE);
     }
 }

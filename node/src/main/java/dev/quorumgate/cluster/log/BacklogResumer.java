@@ -17,44 +17,44 @@ import java.util.function.Supplier;
  * because each entry shrinks them. Not thread-safe.
  */
 public final class BacklogResumer {
-    public static final long PAUSE_MILLIS = 500;
+    public static final long INTERVAL_MILLIS = 500;
 
-    private final Supplier<StateView> latest;
+    private final Supplier<StateView> latestView;
     private final Function<Command, CompletableFuture<Outcome>> append;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final Supplier<TableQuota> quota;
 
-    private long seenHash;
+    private long previousHash;
 
     public BacklogResumer(
-            Supplier<StateView> latest,
+            Supplier<StateView> latestView,
             Function<Command, CompletableFuture<Outcome>> append,
-            BooleanSupplier leads,
+            BooleanSupplier isLeader,
             Supplier<TableQuota> quota) {
         this.quota = quota;
-        this.latest = latest;
+        this.latestView = latestView;
         this.append = append;
-        this.leads = leads;
+        this.isLeader = isLeader;
     }
 
     /**
      * Resumes stalled commands and waits for their results; a failed command is retried by the next call. Must be
-     * called every {@link #PAUSE_MILLIS} milliseconds.
+     * called every {@link #INTERVAL_MILLIS} milliseconds.
      */
     public void run() {
-        long hash = latest.get().backlog().hash();
-        boolean isStalled = hash == seenHash;
-        seenHash = hash;
-        while (isStalled && !latest.get().backlog().isEmpty() && leads.getAsBoolean()) {
-            for (Command step : latest.get().backlog().nextSteps()) {
-                if (!isApplied(step)) {
+        long hash = latestView.get().backlog().hash();
+        boolean isStalled = hash == previousHash;
+        previousHash = hash;
+        while (isStalled && !latestView.get().backlog().isEmpty() && isLeader.getAsBoolean()) {
+            for (Command step : latestView.get().backlog().resumeCommands()) {
+                if (!appendAndWait(step)) {
                     return;
                 }
             }
         }
-        boolean goesOn = true;
-        while (goesOn && hasSurplus() && leads.getAsBoolean()) {
-            goesOn = isApplied(new Command.Resume(Command.Resume.TRASH));
+        boolean succeeded = true;
+        while (succeeded && isOverTableQuota() && isLeader.getAsBoolean()) {
+            succeeded = appendAndWait(new Command.Resume(Command.Resume.TRASH));
         }
     }
 
@@ -62,13 +62,13 @@ public final class BacklogResumer {
      * Returns whether the replicated tables exceed their quota. Always false in older log formats, whose entries carry
      * no quota and so cannot shrink the tables.
      */
-    private boolean hasSurplus() {
-        StateView view = latest.get();
-        return view.format() >= LogFormat.FITTING_KEYS
+    private boolean isOverTableQuota() {
+        StateView view = latestView.get();
+        return view.logFormat() >= LogFormat.FITTING_KEYS
                 && !view.history().usedQuota().fitsInto(quota.get());
     }
 
-    private boolean isApplied(Command step) {
+    private boolean appendAndWait(Command step) {
         return append.apply(step).handle((outcome, failure) -> failure == null).join();
     }
 }

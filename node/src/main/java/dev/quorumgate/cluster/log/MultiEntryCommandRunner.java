@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public final class MultiEntryCommandRunner {
     private static final int ITEMS_MAX = 500;
-    private static final int PART_BYTES_MAX = 32 << 10;
+    private static final int CHUNK_BYTES_MAX = 32 << 10;
 
     private final Command command;
     private final int itemCount;
@@ -26,13 +26,13 @@ public final class MultiEntryCommandRunner {
     private OptionalLong id = OptionalLong.empty();
     private int itemsDone;
     private int itemsSent;
-    private Outcome soFar;
+    private Outcome partialOutcome;
 
     private MultiEntryCommandRunner(Command command, Function<Command, CompletableFuture<Outcome>> appendLater) {
         this.command = command;
-        this.itemCount = command instanceof Command.InParts many ? many.itemCount() : 0;
+        this.itemCount = command instanceof Command.Chunked chunked ? chunked.itemCount() : 0;
         this.appendLater = appendLater;
-        this.soFar = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
+        this.partialOutcome = command instanceof Command.Restore ? Outcome.Restored.NOTHING : Outcome.ACCEPTED;
     }
 
     /**
@@ -49,61 +49,61 @@ public final class MultiEntryCommandRunner {
         if (command instanceof Command.Restore restore && restore.keys().isEmpty()) {
             return CompletableFuture.completedFuture(Outcome.Restored.NOTHING);
         }
-        MultiEntryCommandRunner steps = new MultiEntryCommandRunner(command, appendLater);
-        return appendFirst.apply(steps.nextPart()).thenCompose(steps::continueAfter);
+        MultiEntryCommandRunner runner = new MultiEntryCommandRunner(command, appendLater);
+        return appendFirst.apply(runner.buildNextCommand()).thenCompose(runner::handleStepOutcome);
     }
 
-    private Command nextPart() {
-        if (!(command instanceof Command.InParts many)) {
+    private Command buildNextCommand() {
+        if (!(command instanceof Command.Chunked chunked)) {
             return id.isPresent() && !(command instanceof Command.RestoreSeries)
                     ? new Command.Resume(id.getAsLong())
                     : command;
         }
         int end = itemsDone;
-        for (long bytes = 0; end < itemCount && end - itemsDone < ITEMS_MAX && bytes < PART_BYTES_MAX; end++) {
-            bytes += many.bytesOf(end);
+        for (long bytes = 0; end < itemCount && end - itemsDone < ITEMS_MAX && bytes < CHUNK_BYTES_MAX; end++) {
+            bytes += chunked.itemBytes(end);
         }
         itemsSent = end - itemsDone;
-        return many.part(itemsDone, end, id);
+        return chunked.chunk(itemsDone, end, id);
     }
 
-    private CompletableFuture<Outcome> continueAfter(Outcome outcome) {
+    private CompletableFuture<Outcome> handleStepOutcome(Outcome outcome) {
         if (outcome instanceof Outcome.Unfinished unfinished) {
             id = OptionalLong.of(id.orElse(unfinished.id()));
-            itemsDone += unfinished.keysDone();
-            soFar = sum(soFar, unfinished.soFar());
+            itemsDone += unfinished.itemsDone();
+            partialOutcome = mergeOutcomes(partialOutcome, unfinished.partialOutcome());
         } else if (outcome instanceof Outcome.Accepted
                 || outcome instanceof Outcome.Restored
                 || outcome instanceof Outcome.SeriesChanged) {
             itemsDone += itemsSent;
-            soFar = sum(soFar, outcome);
+            partialOutcome = mergeOutcomes(partialOutcome, outcome);
             if (itemsDone == itemCount) {
-                return CompletableFuture.completedFuture(soFar);
+                return CompletableFuture.completedFuture(partialOutcome);
             }
         } else if (outcome instanceof Outcome.Rejected rejected
-                && (itemsDone > 0 || soFar instanceof Outcome.SeriesChanged)) {
+                && (itemsDone > 0 || partialOutcome instanceof Outcome.SeriesChanged)) {
             Outcome.Rejected refusal = new Outcome.Rejected(
                     rejected.cause(),
-                    rejected.reason() + "; before that, it was applied to " + progress(),
+                    rejected.reason() + "; before that, it was applied to " + formatProgress(),
                     rejected.position());
             return CompletableFuture.completedFuture(
-                    soFar instanceof Outcome.SeriesChanged changed ? new Outcome.Stopped(changed, refusal) : refusal);
+                    partialOutcome instanceof Outcome.SeriesChanged changed ? new Outcome.PartiallyApplied(changed, refusal) : refusal);
         } else {
             return CompletableFuture.completedFuture(outcome);
         }
         return appendLater
-                .apply(nextPart())
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(interrupted(failure)))
-                .thenCompose(this::continueAfter);
+                .apply(buildNextCommand())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(wrapPartialFailure(failure)))
+                .thenCompose(this::handleStepOutcome);
     }
 
-    private String progress() {
-        return soFar instanceof Outcome.SeriesChanged changed
+    private String formatProgress() {
+        return partialOutcome instanceof Outcome.SeriesChanged changed
                 ? changed.series() + " series"
                 : itemsDone + " of " + itemCount + " groups";
     }
 
-    private static Outcome sum(Outcome earlier, Outcome later) {
+    private static Outcome mergeOutcomes(Outcome earlier, Outcome later) {
         if (earlier instanceof Outcome.Restored first && later instanceof Outcome.Restored second) {
             return first.plus(second);
         }
@@ -113,9 +113,9 @@ public final class MultiEntryCommandRunner {
         if (earlier instanceof Outcome.Accepted first
                 && later instanceof Outcome.Accepted second
                 && first.deletedGroups() > 0) {
-            return Outcome.Accepted.deleted(
+            return Outcome.Accepted.ofDeletion(
                     first.deletedGroups() + second.deletedGroups(),
-                    Hint.NotRestorable.in(first) + Hint.NotRestorable.in(second));
+                    Hint.NotRestorable.countIn(first) + Hint.NotRestorable.countIn(second));
         }
         return later;
     }
@@ -124,7 +124,7 @@ public final class MultiEntryCommandRunner {
      * Wraps the failure of a partially applied command, so that the command is not reported as having had no effect.
      * The failure of a group restore is not wrapped, because a restore can simply be retried.
      */
-    private Throwable interrupted(Throwable failure) {
+    private Throwable wrapPartialFailure(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (command instanceof Command.Restore) {
@@ -132,7 +132,7 @@ public final class MultiEntryCommandRunner {
         }
         return new OutcomeUnknownException((itemCount == 0 && !(command instanceof Command.RestoreSeries)
                         ? "the operation has started, and the cluster will complete it automatically as soon as possible: "
-                        : "it was applied to at least " + progress() + "; send it again for the others: ")
+                        : "it was applied to at least " + formatProgress() + "; send it again for the others: ")
                 + cause.getMessage());
     }
 }

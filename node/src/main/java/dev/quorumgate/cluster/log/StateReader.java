@@ -11,11 +11,11 @@ public interface StateReader {
      * Returns a state view that includes every write that any node acknowledged before this call. The future fails with
      * {@link ReadUnavailableException} if no quorum confirms the read in time. Any thread may complete the future.
      */
-    CompletableFuture<StateView> linearizable();
+    CompletableFuture<StateView> readLinearizable();
 
     /** Returns the time since the start of the latest quorum-confirmed read, or empty if no read has been confirmed. */
-    Optional<Duration> sinceConfirmed();
+    Optional<Duration> timeSinceConfirmedRead();
 
     /** Returns this node's latest state view, which may be stale. */
-    StateView latest();
+    StateView latestView();
 }

@@ -42,7 +42,7 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
     }
 
     /** Converts a protobuf alarm, or returns empty if this version does not know the alarm kind. */
-    static Optional<Alarm> of(dev.quorumgate.proto.admin.Alarm message) {
+    static Optional<Alarm> fromProto(dev.quorumgate.proto.admin.Alarm message) {
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.name().equals(message.getKind().name()))
                 .findFirst()
@@ -53,7 +53,7 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
                         message.getDetail()));
     }
 
-    public dev.quorumgate.proto.admin.Alarm toMessage() {
+    public dev.quorumgate.proto.admin.Alarm toProto() {
         return dev.quorumgate.proto.admin.Alarm.newBuilder()
                 .setKind(AlarmKind.valueOf(kind.name()))
                 .setMember(member)

@@ -25,7 +25,7 @@ public interface ClusterAdmin {
     /** Returns the cluster membership known to this node. */
     ClusterConfiguration configuration();
 
-    NodeReport report();
+    NodeReport localReport();
 
     /**
      * Fetches the status report of a member, which may be this node. The member responds once it has applied the given
@@ -34,16 +34,16 @@ public interface ClusterAdmin {
      * @param appliedIndex the log index to wait for, or 0 for an immediate response
      * @return the report; fails with {@link MemberUnreachableException}
      */
-    CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout);
+    CompletableFuture<NodeReport> fetchReport(Member member, long appliedIndex, Duration timeout);
 
     /**
      * Collects the status reports of all members, including their refused pushes, within one second. The future never
      * fails.
      */
-    CompletableFuture<ClusterView> survey();
+    CompletableFuture<ClusterView> collectReports();
 
     /** Returns the leader once a quorum has confirmed its leadership. Fails with {@link NoQuorumException}. */
-    CompletableFuture<Member> confirmedLeader(Duration timeout);
+    CompletableFuture<Member> findConfirmedLeader(Duration timeout);
 
     /**
      * Makes the leader commit a barrier entry, which changes no data. Each node retains its state view as of the latest
@@ -51,7 +51,7 @@ public interface ClusterAdmin {
      *
      * @return the entry's log index; fails with {@link NoQuorumException}
      */
-    CompletableFuture<Long> mark(Duration timeout);
+    CompletableFuture<Long> appendBarrier(Duration timeout);
 
     /**
      * Streams the hashes of a member's groups as of a barrier entry, in key order. The iterator blocks while it waits
@@ -59,7 +59,7 @@ public interface ClusterAdmin {
      *
      * @throws IOException if the member does not respond, or has since applied a later barrier entry
      */
-    Iterator<GroupDigest> digestsOf(Member member, long index, Duration timeout) throws IOException;
+    Iterator<GroupDigest> fetchGroupDigests(Member member, long index, Duration timeout) throws IOException;
 
     /**
      * Transfers leadership from this node to another voter.
@@ -90,14 +90,14 @@ public interface ClusterAdmin {
      * Notifies a member, which may be this node, whether its data matches the majority's at the given log index.
      * Failures are only logged.
      */
-    void sendComparison(Member member, boolean isSame, long index);
+    void sendVerificationResult(Member member, boolean matchesMajority, long index);
 
     /**
      * Rechecks a local alarm, and returns whether its cause is resolved. Clears a resolved alarm unless this is a dry
      * run.
      */
-    boolean recheck(Alarm alarm, boolean dryRun);
+    boolean recheckAlarm(Alarm alarm, boolean dryRun);
 
     /** Takes a snapshot on this node, and returns the snapshot's log index. */
-    CompletableFuture<Long> snapshot(Duration timeout);
+    CompletableFuture<Long> takeSnapshot(Duration timeout);
 }

@@ -22,9 +22,9 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
     public static final ClusterConfiguration NONE = new ClusterConfiguration(-1, List.of(), List.of());
 
     public ClusterConfiguration {
-        voters = sorted(voters);
-        nonVoters = sorted(nonVoters);
-        formerVoters = sorted(formerVoters);
+        voters = sortById(voters);
+        nonVoters = sortById(nonVoters);
+        formerVoters = sortById(formerVoters);
     }
 
     /** Creates a configuration with no membership change in progress. */
@@ -32,14 +32,14 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         this(index, voters, nonVoters, List.of());
     }
 
-    public List<Member> all() {
+    public List<Member> allMembers() {
         return Stream.concat(voters.stream(), nonVoters.stream())
                 .sorted(Comparator.comparing(Member::id))
                 .toList();
     }
 
-    public Optional<Member> named(String name) {
-        return all().stream().filter(member -> member.name().equals(name)).findFirst();
+    public Optional<Member> findByName(String name) {
+        return allMembers().stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
     /** Returns the current voters and, during a membership change, the previous voters. */
@@ -51,7 +51,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
     }
 
     /** Returns whether a cluster has enough members to tolerate a failure, but too few voters. */
-    public static boolean lacksVotes(int voters, int members) {
+    public static boolean hasTooFewVoters(int voters, int members) {
         return voters < 3 && members >= 3;
     }
 
@@ -59,28 +59,28 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
      * Returns whether the given members form a quorum, which during a membership change requires a majority of both
      * voter sets.
      */
-    public boolean isMajority(Set<NodeId> members) {
-        return count(voters, members) >= majority(voters)
-                && (formerVoters.isEmpty() || count(formerVoters, members) >= majority(formerVoters));
+    public boolean isQuorum(Set<NodeId> members) {
+        return countVotersAmong(voters, members) >= quorumSize(voters)
+                && (formerVoters.isEmpty() || countVotersAmong(formerVoters, members) >= quorumSize(formerVoters));
     }
 
     /** Returns whether every possible quorum includes at least one of the given members. */
-    public boolean isInEachMajority(Set<NodeId> members) {
-        return count(voters, members) > voters.size() - majority(voters)
+    public boolean intersectsEveryQuorum(Set<NodeId> members) {
+        return countVotersAmong(voters, members) > voters.size() - quorumSize(voters)
                 && (formerVoters.isEmpty()
-                        || count(formerVoters, members) > formerVoters.size() - majority(formerVoters));
+                        || countVotersAmong(formerVoters, members) > formerVoters.size() - quorumSize(formerVoters));
     }
 
-    private static int majority(List<Member> voters) {
-        return QuorumSafety.majorityOf(voters.size());
+    private static int quorumSize(List<Member> voters) {
+        return QuorumSafety.quorumSizeOf(voters.size());
     }
 
-    private static long count(List<Member> voters, Set<NodeId> members) {
+    private static long countVotersAmong(List<Member> voters, Set<NodeId> members) {
         return voters.stream().filter(voter -> members.contains(voter.id())).count();
     }
 
-    public boolean has(NodeId id) {
-        return all().stream().anyMatch(member -> member.id().equals(id));
+    public boolean hasMember(NodeId id) {
+        return allMembers().stream().anyMatch(member -> member.id().equals(id));
     }
 
     public boolean isVoter(NodeId id) {
@@ -88,47 +88,47 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
     }
 
     /** Returns the number of members that are voters in only one of the two configurations. */
-    public int votersThatDiffer(ClusterConfiguration other) {
+    public int countChangedVoters(ClusterConfiguration other) {
         return (int) (voters.stream()
                         .filter(voter -> !other.isVoter(voter.id()))
                         .count()
                 + other.voters.stream().filter(voter -> !isVoter(voter.id())).count());
     }
 
-    public ClusterConfiguration adding(Member added) {
-        return new ClusterConfiguration(index, voters, plus(nonVoters, added));
+    public ClusterConfiguration withNonVoter(Member added) {
+        return new ClusterConfiguration(index, voters, copyWith(nonVoters, added));
     }
 
-    public ClusterConfiguration addingVoter(Member added) {
-        return new ClusterConfiguration(index, plus(voters, added), nonVoters);
+    public ClusterConfiguration withVoter(Member added) {
+        return new ClusterConfiguration(index, copyWith(voters, added), nonVoters);
     }
 
     /** Returns a copy in which the given non-voter is a voter. */
-    public ClusterConfiguration promoting(Member member) {
-        return new ClusterConfiguration(index, plus(voters, member), minus(nonVoters, member));
+    public ClusterConfiguration withMemberPromoted(Member member) {
+        return new ClusterConfiguration(index, copyWith(voters, member), copyWithout(nonVoters, member));
     }
 
-    public ClusterConfiguration without(Member removed) {
-        return new ClusterConfiguration(index, minus(voters, removed), minus(nonVoters, removed));
+    public ClusterConfiguration withoutMember(Member removed) {
+        return new ClusterConfiguration(index, copyWithout(voters, removed), copyWithout(nonVoters, removed));
     }
 
     /** Returns a copy with one member replaced. The new member is a voter if the removed member was. */
-    public ClusterConfiguration replacing(Member removed, Member added) {
-        ClusterConfiguration rest = without(removed);
-        return isVoter(removed.id()) ? rest.addingVoter(added) : rest.adding(added);
+    public ClusterConfiguration withMemberReplaced(Member removed, Member added) {
+        ClusterConfiguration remaining = withoutMember(removed);
+        return isVoter(removed.id()) ? remaining.withVoter(added) : remaining.withNonVoter(added);
     }
 
-    private static List<Member> sorted(List<Member> members) {
+    private static List<Member> sortById(List<Member> members) {
         return members.stream().sorted(Comparator.comparing(Member::id)).toList();
     }
 
-    private static List<Member> plus(List<Member> members, Member one) {
-        List<Member> more = new ArrayList<>(members);
-        more.add(one);
-        return more;
+    private static List<Member> copyWith(List<Member> members, Member member) {
+        List<Member> copy = new ArrayList<>(members);
+        copy.add(member);
+        return copy;
     }
 
-    private static List<Member> minus(List<Member> members, Member one) {
-        return members.stream().filter(each -> !each.id().equals(one.id())).toList();
+    private static List<Member> copyWithout(List<Member> members, Member member) {
+        return members.stream().filter(each -> !each.id().equals(member.id())).toList();
     }
 }

@@ -19,10 +19,10 @@ import java.util.function.Predicate;
  * The status reports of all members, collected at one time. The membership is the newest configuration that any member
  * knows.
  *
- * @param silent the failure reason for each member that returned no report
+ * @param unreachable the failure reason for each member that returned no report
  */
 public record ClusterView(
-        ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> silent) {
+        ClusterConfiguration configuration, Map<NodeId, NodeReport> reports, Map<NodeId, String> unreachable) {
     /** The prefix of the reason for rejecting pushes without a quorum. The CLI of any version recognizes it. */
     public static final String NO_MAJORITY = "no majority";
 
@@ -32,76 +32,76 @@ public record ClusterView(
     private static final long UNKNOWN = -1;
 
     /** Fetches a member's status report. */
-    public interface Asking {
-        CompletableFuture<NodeReport> ask(Member member, Duration timeout);
+    public interface ReportFetcher {
+        CompletableFuture<NodeReport> fetch(Member member, Duration timeout);
     }
 
     /** A member's status report, or the reason why the request failed. */
-    private record Response(NodeId id, Optional<NodeReport> report, String silentBecause) {}
+    private record Response(NodeId id, Optional<NodeReport> report, String failureReason) {}
 
     /**
      * Collects the status reports of all members in parallel. Each member responds once it has applied the given log
      * index, or shortly before the timeout. The future never fails, and any thread may complete it.
      */
-    public static CompletableFuture<ClusterView> gather(ClusterAdmin admin, long appliedIndex, Duration time) {
-        return gather(admin.configuration(), (member, left) -> admin.reportOf(member, appliedIndex, left), time);
+    public static CompletableFuture<ClusterView> collect(ClusterAdmin admin, long appliedIndex, Duration timeout) {
+        return collect(admin.configuration(), (member, remaining) -> admin.fetchReport(member, appliedIndex, remaining), timeout);
     }
 
     /**
      * Collects the status reports of the known members, and then of any members that a newer reported configuration
      * adds.
      */
-    static CompletableFuture<ClusterView> gather(ClusterConfiguration known, Asking asking, Duration time) {
-        long begun = System.nanoTime();
-        return ask(asking, known.all(), time).thenCompose(first -> {
-            ClusterConfiguration newest = newest(known, first);
-            List<Member> unasked = newest.all().stream()
-                    .filter(member -> first.stream().noneMatch(response -> response.id.equals(member.id())))
+    static CompletableFuture<ClusterView> collect(ClusterConfiguration knownConfiguration, ReportFetcher fetcher, Duration timeout) {
+        long startNanos = System.nanoTime();
+        return fetchReports(fetcher, knownConfiguration.allMembers(), timeout).thenCompose(firstResponses -> {
+            ClusterConfiguration newest = findNewestConfiguration(knownConfiguration, firstResponses);
+            List<Member> newMembers = newest.allMembers().stream()
+                    .filter(member -> firstResponses.stream().noneMatch(response -> response.id.equals(member.id())))
                     .toList();
-            Duration left = time.minusNanos(System.nanoTime() - begun);
-            return ask(asking, unasked, left.isNegative() ? Duration.ZERO : left)
-                    .thenApply(second -> of(newest, first, second));
+            Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+            return fetchReports(fetcher, newMembers, remaining.isNegative() ? Duration.ZERO : remaining)
+                    .thenApply(secondResponses -> fromResponses(newest, firstResponses, secondResponses));
         });
     }
 
-    private static CompletableFuture<List<Response>> ask(Asking asking, List<Member> members, Duration time) {
+    private static CompletableFuture<List<Response>> fetchReports(ReportFetcher fetcher, List<Member> members, Duration timeout) {
         List<CompletableFuture<Response>> responses = members.stream()
-                .map(member -> asking.ask(member, time)
+                .map(member -> fetcher.fetch(member, timeout)
                         .handle((report, failure) -> new Response(
                                 member.id(),
                                 Optional.ofNullable(report),
                                 failure == null
                                         ? "it does not respond"
-                                        : String.valueOf(Futures.cause(failure).getMessage()))))
+                                        : String.valueOf(Futures.unwrap(failure).getMessage()))))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(
-                        done -> responses.stream().map(CompletableFuture::join).toList());
+                        ignored -> responses.stream().map(CompletableFuture::join).toList());
     }
 
-    private static ClusterConfiguration newest(ClusterConfiguration known, List<Response> responses) {
+    private static ClusterConfiguration findNewestConfiguration(ClusterConfiguration knownConfiguration, List<Response> responses) {
         return responses.stream()
                 .flatMap(response -> response.report.stream())
                 .map(NodeReport::configuration)
-                .filter(each -> each.index() > known.index())
+                .filter(each -> each.index() > knownConfiguration.index())
                 .max(Comparator.comparingLong(ClusterConfiguration::index))
-                .orElse(known);
+                .orElse(knownConfiguration);
     }
 
-    private static ClusterView of(ClusterConfiguration configuration, List<Response> first, List<Response> second) {
+    private static ClusterView fromResponses(ClusterConfiguration configuration, List<Response> firstResponses, List<Response> secondResponses) {
         Map<NodeId, NodeReport> reports = new TreeMap<>();
-        Map<NodeId, String> silent = new TreeMap<>();
-        for (List<Response> responses : List.of(first, second)) {
+        Map<NodeId, String> unreachable = new TreeMap<>();
+        for (List<Response> responses : List.of(firstResponses, secondResponses)) {
             for (Response response : responses) {
                 response.report.ifPresentOrElse(
                         report -> reports.put(response.id, report),
-                        () -> silent.put(response.id, response.silentBecause));
+                        () -> unreachable.put(response.id, response.failureReason));
             }
         }
-        return new ClusterView(configuration, reports, silent);
+        return new ClusterView(configuration, reports, unreachable);
     }
 
-    public Optional<NodeReport> of(NodeId id) {
+    public Optional<NodeReport> reportOf(NodeId id) {
         return Optional.ofNullable(reports.get(id));
     }
 
@@ -110,28 +110,28 @@ public record ClusterView(
      * behind, and has free disk space.
      */
     public boolean isHealthy(NodeId id) {
-        return takesPart(id) && !isFull(id);
+        return isReplicating(id) && !isReplicatingWithFullDisk(id);
     }
 
-    private boolean takesPart(NodeId id) {
-        return of(id).filter(report -> report.isRunning()
-                        && !report.has(Alarm.Kind.IMPAIRED)
+    private boolean isReplicating(NodeId id) {
+        return reportOf(id).filter(report -> report.isRunning()
+                        && !report.hasAlarm(Alarm.Kind.IMPAIRED)
                         && report.appliedIndex() + LAG_MAX >= commitIndex())
                 .isPresent();
     }
 
-    private boolean isFull(NodeId id) {
-        return takesPart(id)
-                && of(id).filter(report -> report.has(Alarm.Kind.NOSPACE)).isPresent();
+    private boolean isReplicatingWithFullDisk(NodeId id) {
+        return isReplicating(id)
+                && reportOf(id).filter(report -> report.hasAlarm(Alarm.Kind.NOSPACE)).isPresent();
     }
 
     /** Returns the healthy, undrained voters that can replace the leader, highest applied index first. */
-    public List<NodeId> candidates(NodeId leader) {
+    public List<NodeId> leaderCandidates(NodeId leader) {
         return configuration.voters().stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(leader) && isHealthy(id))
-                .flatMap(id -> of(id).stream())
-                .filter(report -> !report.drained())
+                .flatMap(id -> reportOf(id).stream())
+                .filter(report -> !report.isDrained())
                 .sorted(Comparator.comparingLong(NodeReport::appliedIndex).reversed())
                 .map(report -> report.self().id())
                 .toList();
@@ -152,24 +152,24 @@ public record ClusterView(
                 .toList();
     }
 
-    public List<String> silentNames() {
-        return silent.keySet().stream().map(NodeId::name).sorted().toList();
+    public List<String> unreachableMemberNames() {
+        return unreachable.keySet().stream().map(NodeId::name).sorted().toList();
     }
 
-    public QuorumSafety safety() {
-        return QuorumSafety.of(configuration.voters(), this::isHealthy, this::isFull);
+    public QuorumSafety quorumSafety() {
+        return QuorumSafety.of(configuration.voters(), this::isHealthy, this::isReplicatingWithFullDisk);
     }
 
     /**
-     * Returns the failure tolerance like {@link #safety}, but also counts voters with a {@code NO_LEADER} or
+     * Returns the failure tolerance like {@link #quorumSafety}, but also counts voters with a {@code NO_LEADER} or
      * {@code TWO_LEADERS} alarm as unhealthy.
      */
-    public QuorumSafety safetyInService() {
+    public QuorumSafety strictQuorumSafety() {
         return QuorumSafety.of(
                 configuration.voters(),
                 id -> isHealthy(id)
-                        && of(id).filter(report ->
-                                        report.has(Alarm.Kind.NO_LEADER) || report.has(Alarm.Kind.TWO_LEADERS))
+                        && reportOf(id).filter(report ->
+                                        report.hasAlarm(Alarm.Kind.NO_LEADER) || report.hasAlarm(Alarm.Kind.TWO_LEADERS))
                                 .isEmpty());
     }
 
@@ -194,7 +194,7 @@ public record ClusterView(
     }
 
     /** Returns the leader's status report. If several members claim leadership, the highest term wins. */
-    public Optional<NodeReport> leader() {
+    public Optional<NodeReport> leaderReport() {
         return reports.values().stream()
                 .filter(report -> report.role() == RaftStatus.Role.LEADER)
                 .max(Comparator.comparingLong(NodeReport::term));
@@ -205,35 +205,35 @@ public record ClusterView(
      *
      * @param isLeaderConfirmed true if a quorum has just confirmed the leader
      */
-    public Optional<String> pushesRefusedBecause(boolean isLeaderConfirmed) {
+    public Optional<String> pushRejectionReason(boolean isLeaderConfirmed) {
         return !isLeaderConfirmed && !configuration.voters().isEmpty()
                 ? Optional.of(NO_MAJORITY + " confirms a leader")
-                : leader().flatMap(NodeReport::pushesRefusedBecause);
+                : leaderReport().flatMap(NodeReport::pushRejectionReason);
     }
 
     /**
      * Builds the rows of the status table: the members sorted by name, then this node if it is not a member, then the
      * joining nodes known to the leader.
      *
-     * @param own this node's status report
+     * @param localReport this node's status report
      */
-    public List<StatusReply.Row> rows(NodeReport own) {
+    public List<StatusReply.Row> buildStatusRows(NodeReport localReport) {
         List<StatusReply.Row> rows = new ArrayList<>();
-        configuration.all().stream()
+        configuration.allMembers().stream()
                 .sorted(Comparator.comparing(Member::name))
-                .forEach(member -> rows.add(row(member)));
-        if (!configuration.has(own.self().id())) {
-            rows.add(waiting(own.message()));
+                .forEach(member -> rows.add(buildMemberRow(member)));
+        if (!configuration.hasMember(localReport.self().id())) {
+            rows.add(buildJoiningNodeRow(localReport.message()));
         }
-        leader().map(NodeReport::waiting)
+        leaderReport().map(NodeReport::joiningNodes)
                 .orElse(List.of())
-                .forEach(node -> rows.add(waiting(dev.quorumgate.proto.admin.NodeReport.newBuilder()
-                        .setMember(node.toMessage())
+                .forEach(node -> rows.add(buildJoiningNodeRow(dev.quorumgate.proto.admin.NodeReport.newBuilder()
+                        .setMember(node.toProto())
                         .build())));
         return rows;
     }
 
-    private static StatusReply.Row waiting(dev.quorumgate.proto.admin.NodeReport report) {
+    private static StatusReply.Row buildJoiningNodeRow(dev.quorumgate.proto.admin.NodeReport report) {
         return StatusReply.Row.newBuilder()
                 .setReport(report.toBuilder().setRole(Role.WAITING))
                 .setLagEntries(UNKNOWN)
@@ -241,20 +241,20 @@ public record ClusterView(
                 .build();
     }
 
-    private StatusReply.Row row(Member member) {
-        Optional<NodeReport> report = of(member.id());
+    private StatusReply.Row buildMemberRow(Member member) {
+        Optional<NodeReport> report = reportOf(member.id());
         StatusReply.Row.Builder row = StatusReply.Row.newBuilder()
                 .setReport(report.map(NodeReport::message)
                         .orElseGet(() -> dev.quorumgate.proto.admin.NodeReport.newBuilder()
-                                .setMember(member.toMessage())
+                                .setMember(member.toProto())
                                 .setRole(Role.SILENT)
                                 .build()))
-                .setSilentBecause(silent.getOrDefault(member.id(), ""))
+                .setSilentBecause(unreachable.getOrDefault(member.id(), ""))
                 .setLagEntries(report.map(each -> Math.max(0, commitIndex() - each.appliedIndex()))
                         .orElse(UNKNOWN))
                 .setLastContactMillis(UNKNOWN);
         // Prefer the leader's figures, which are more accurate.
-        leader().map(NodeReport::followers).orElse(List.of()).stream()
+        leaderReport().map(NodeReport::followers).orElse(List.of()).stream()
                 .filter(follower -> follower.getPeerId().equals(member.id().toString()))
                 .findFirst()
                 .ifPresent(follower ->
@@ -263,10 +263,10 @@ public record ClusterView(
     }
 
     /** Returns a copy whose reports contain only the refused pushes that match the predicate. */
-    public ClusterView withRefusedPushes(Predicate<RefusedPush> isKept) {
-        Map<NodeId, NodeReport> narrowed = new LinkedHashMap<>(reports);
-        narrowed.replaceAll((id, report) -> report.withRefusedPushes(
-                report.refusedPushes().stream().filter(isKept).toList()));
-        return new ClusterView(configuration, narrowed, silent);
+    public ClusterView withRefusedPushes(Predicate<RefusedPush> filter) {
+        Map<NodeId, NodeReport> filtered = new LinkedHashMap<>(reports);
+        filtered.replaceAll((id, report) -> report.withRefusedPushes(
+                report.refusedPushes().stream().filter(filter).toList()));
+        return new ClusterView(configuration, filtered, unreachable);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
  * stepping aside.
  *
  * @param impairment the node's fault, or empty if the node is healthy
- * @param isAside true if the node only replicates, and neither leads nor votes, because the other voters form a healthy
+ * @param isFenced true if the node only replicates, and neither leads nor votes, because the other voters form a healthy
  *     quorum
  * @param unreachable the members that this node cannot connect to
  * @param diskWait how long a write has waited for the disk so far
@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public record FencingState(
         Optional<Impairment> impairment,
-        boolean isAside,
+        boolean isFenced,
         Set<NodeId> unreachable,
         Duration diskWait,
         Duration syncLatency,
@@ -27,7 +27,7 @@ public record FencingState(
     /** Part of the error that a fenced node returns. Other members, of any version, recognize the error by this text. */
     public static final String OUT_OF_SERVICE = "has taken itself out of service";
 
-    public static final FencingState FULL =
+    public static final FencingState HEALTHY =
             new FencingState(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
     /**
@@ -37,11 +37,11 @@ public record FencingState(
      * @param canForward true if the node can still forward pushes to other members in time
      */
     public record Impairment(String cause, boolean canForward) {
-        public static Impairment forwardingPushes(String cause) {
+        public static Impairment withPushForwarding(String cause) {
             return new Impairment(cause, true);
         }
 
-        public static Impairment refusingPushes(String cause) {
+        public static Impairment withoutPushForwarding(String cause) {
             return new Impairment(cause, false);
         }
     }
@@ -51,15 +51,15 @@ public record FencingState(
     }
 
     /** Returns why this node is not ready and rejects reads, or empty if it is not fenced. */
-    public Optional<String> asideBecause() {
-        return isAside ? cause().map(cause -> "this node " + OUT_OF_SERVICE + ", because " + cause) : Optional.empty();
+    public Optional<String> fencingReason() {
+        return isFenced ? cause().map(cause -> "this node " + OUT_OF_SERVICE + ", because " + cause) : Optional.empty();
     }
 
     /**
      * Returns why this node rejects pushes, or empty unless it is fenced and cannot forward them. Unlike a timeout, a
      * fast rejection lets a load balancer retry on another node.
      */
-    public Optional<String> refusesPushesBecause() {
-        return impairment.filter(each -> !each.canForward).flatMap(any -> asideBecause());
+    public Optional<String> pushRejectionReason() {
+        return impairment.filter(each -> !each.canForward).flatMap(ignored -> fencingReason());
     }
 }

@@ -26,13 +26,13 @@ public final class ForeignMembership {
     /**
      * How long pushes are rejected after the last request from the other cluster, whose members poll once per second.
      */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REQUEST_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Member self;
     private final BooleanSupplier isAlone;
     private final LongSupplier nanoTime;
-    private final AtomicReference<@Nullable Request> latest = new AtomicReference<>();
-    private final CountDownLatch first = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Request> latestRequest = new AtomicReference<>();
+    private final CountDownLatch firstRequest = new CountDownLatch(1);
 
     private record Request(String clusterId, long atNanos) {}
 
@@ -48,45 +48,45 @@ public final class ForeignMembership {
     }
 
     /** Records a request from a member of another cluster. */
-    public void record(String clusterId, String peerId) {
-        boolean isMeant = peerId.equals(self.name()) || peerId.startsWith(self.name() + "~");
-        if (!isMeant || clusterId.isEmpty() || !isAlone.getAsBoolean()) {
+    public void recordRequest(String clusterId, String peerId) {
+        boolean isForThisNode = peerId.equals(self.name()) || peerId.startsWith(self.name() + "~");
+        if (!isForThisNode || clusterId.isEmpty() || !isAlone.getAsBoolean()) {
             return;
         }
-        boolean isNew = refusal().isEmpty();
-        latest.set(new Request(clusterId, nanoTime.getAsLong()));
-        first.countDown();
+        boolean isNew = rejectionReason().isEmpty();
+        latestRequest.set(new Request(clusterId, nanoTime.getAsLong()));
+        firstRequest.countDown();
         if (isNew) {
-            logger.error("this node is rejecting pushes: {}", describe(clusterId));
+            logger.error("this node is rejecting pushes: {}", formatRejectionReason(clusterId));
         }
     }
 
     /** Blocks until another cluster has addressed this node as its member, or until the timeout elapses. */
     @SuppressWarnings("ResultOfMethodCallIgnored") // callers get the result from rejectionReason()
-    public void await(Duration timeout) throws InterruptedException {
-        first.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    public void awaitFirstRequest(Duration timeout) throws InterruptedException {
+        firstRequest.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns why this node must reject writes, or empty if no other cluster currently treats it as a member. */
-    public Optional<String> refusal() {
-        Request request = latest.get();
+    public Optional<String> rejectionReason() {
+        Request request = latestRequest.get();
         if (request == null) {
             return Optional.empty();
         }
-        if (nanoTime.getAsLong() - request.atNanos < SILENCE_NANOS && isAlone.getAsBoolean()) {
-            return Optional.of(describe(request.clusterId));
+        if (nanoTime.getAsLong() - request.atNanos < REQUEST_TTL_NANOS && isAlone.getAsBoolean()) {
+            return Optional.of(formatRejectionReason(request.clusterId));
         }
-        if (latest.compareAndSet(request, null)) {
+        if (latestRequest.compareAndSet(request, null)) {
             logger.info(
                     "this node accepts pushes again: cluster {} no longer contacts it as a member", request.clusterId);
         }
         return Optional.empty();
     }
 
-    private String describe(String clusterId) {
+    private String formatRejectionReason(String clusterId) {
         return "cluster " + clusterId + " has this node, " + self.name()
                 + ", as a member, but its data directory belongs to a new cluster of its own. Start it with its old data directory. If that is lost, "
-                + RejoinInstructions.steps(self.name() + " " + self) + ". If cluster " + clusterId
+                + RejoinInstructions.format(self.name() + " " + self) + ". If cluster " + clusterId
                 + " is no longer needed, stop its other members";
     }
 }

@@ -21,19 +21,19 @@ public record HeapBudgets(long heapBytes) {
     public static final int KEY_BYTES = 128;
 
     /** The default of {@code --otlp.sender-memory}. */
-    private static final long USUAL_SENDER_BYTES = 16L << 20;
+    private static final long DEFAULT_SENDER_BYTES = 16L << 20;
 
     /**
      * The divisor by which a replicated table's budget shrinks before pushes are rejected. Emptying the tables would
      * make totals wrong.
      */
-    private static final int TIGHT_PART = 4;
+    private static final int PRESSURE_DIVISOR = 4;
 
-    private static final int PARTS = 64;
+    private static final int TOTAL_WEIGHT = 64;
     private static final long NO_CAP = Long.MAX_VALUE;
 
     /** A heap consumer, with its budget in 64ths of the heap, and a cap beyond which more memory would not help. */
-    public enum Part {
+    public enum Component {
         /** Client connections, each with one queued request. */
         CONNECTIONS("connections", 7, 192L << 20),
         /** Request lines and headers that exceed the typical size. */
@@ -58,18 +58,18 @@ public record HeapBudgets(long heapBytes) {
         /** Replaced groups that in-progress responses still retain. */
         OLD_VIEWS("slow responses", 4, NO_CAP);
 
-        private final String words;
-        private final int share;
+        private final String displayName;
+        private final int weight;
         private final long bytesMax;
 
-        Part(String words, int share, long bytesMax) {
-            this.words = words;
-            this.share = share;
+        Component(String displayName, int weight, long bytesMax) {
+            this.displayName = displayName;
+            this.weight = weight;
             this.bytesMax = bytesMax;
         }
 
-        public String words() {
-            return words;
+        public String displayName() {
+            return displayName;
         }
 
         /** Returns the component's name as a metric label value. */
@@ -80,7 +80,7 @@ public record HeapBudgets(long heapBytes) {
         /**
          * Returns whether the component's memory is freed once clients have received their responses and disconnected.
          */
-        public boolean isOfRequests() {
+        public boolean isRequestScoped() {
             return switch (this) {
                 case CONNECTIONS, HEADERS, PUSHES, BODIES, PARSING, COMMANDS -> true;
                 default -> false;
@@ -88,7 +88,7 @@ public record HeapBudgets(long heapBytes) {
         }
 
         /** Returns whether the component uses only spare memory, and releases it when the heap fills up. */
-        public boolean borrows() {
+        public boolean isReclaimable() {
             return this == SCRAPE_CACHE || this == OLD_VIEWS;
         }
     }
@@ -97,8 +97,8 @@ public record HeapBudgets(long heapBytes) {
         return new HeapBudgets(Runtime.getRuntime().maxMemory());
     }
 
-    public long bytesOf(Part part) {
-        return Math.min(part.bytesMax, heapBytes / PARTS * part.share);
+    public long budgetOf(Component component) {
+        return Math.min(component.bytesMax, heapBytes / TOTAL_WEIGHT * component.weight);
     }
 
     /**
@@ -106,18 +106,18 @@ public record HeapBudgets(long heapBytes) {
      * groups can use more.
      */
     public long groupBytes() {
-        long others = Stream.of(Part.values())
-                .filter(part -> !part.borrows())
-                .mapToLong(this::bytesOf)
+        long reservedBytes = Stream.of(Component.values())
+                .filter(component -> !component.isReclaimable())
+                .mapToLong(this::budgetOf)
                 .sum();
-        return Math.max(0, heapBytes - BASE_BYTES - others);
+        return Math.max(0, heapBytes - BASE_BYTES - reservedBytes);
     }
 
     /**
      * Returns the memory that one request may use while no other large request is being parsed. The amount above the
      * parser budget is borrowed from the rest of the heap.
      */
-    public long parsedAloneBytes() {
+    public long exclusiveParseBytesMax() {
         return heapBytes / 2;
     }
 
@@ -126,22 +126,22 @@ public record HeapBudgets(long heapBytes) {
      * labels.
      */
     public long bodyBytesMax() {
-        return parsedAloneBytes() / (ParserMemory.LEAST_BYTES_PER_BYTE + 2);
+        return exclusiveParseBytesMax() / (ParserMemory.LEAST_BYTES_PER_BYTE + 2);
     }
 
     /**
      * Returns the maximum uncompressed size of a compressed command. A member holds the data twice: the stored version
      * and its replacement.
      */
-    public long unpackedBytesMax() {
-        return unpackedBytesMax(tables(0, false));
+    public long uncompressedBytesMax() {
+        return uncompressedBytesMax(tableQuota(0, false));
     }
 
     /**
      * Returns the maximum uncompressed command size for the member that set the given quota, which is known even while
      * that member is down. The result is an eighth of the member's heap, or less under memory pressure.
      */
-    public static long unpackedBytesMax(TableQuota quota) {
+    public static long uncompressedBytesMax(TableQuota quota) {
         return 2 * quota.trashBytes();
     }
 
@@ -150,20 +150,20 @@ public record HeapBudgets(long heapBytes) {
      * default takes memory from the groups.
      */
     public long senderBytesMax(long flagBytes) {
-        return flagBytes > USUAL_SENDER_BYTES ? heapBytes / 4 : bytesOf(Part.SENDERS);
+        return flagBytes > DEFAULT_SENDER_BYTES ? heapBytes / 4 : budgetOf(Component.SENDERS);
     }
 
     /**
      * Returns the quota for the trash, OTLP senders and idempotency keys.
      *
      * @param senderFlagBytes the value of {@code --otlp.sender-memory}
-     * @param isTight true if the heap is so full that pushes are about to be rejected
+     * @param isUnderPressure true if the heap is so full that pushes are about to be rejected
      */
-    public TableQuota tables(long senderFlagBytes, boolean isTight) {
-        int divisor = isTight ? TIGHT_PART : 1;
+    public TableQuota tableQuota(long senderFlagBytes, boolean isUnderPressure) {
+        int divisor = isUnderPressure ? PRESSURE_DIVISOR : 1;
         return new TableQuota(
-                bytesOf(Part.TRASH) / divisor,
+                budgetOf(Component.TRASH) / divisor,
                 senderBytesMax(senderFlagBytes) / divisor,
-                bytesOf(Part.KEYS) / KEY_BYTES / divisor);
+                budgetOf(Component.KEYS) / KEY_BYTES / divisor);
     }
 }

@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 /**
  * The members that bootstrap a cluster. The list is sorted by name, is never empty, and has unique names and addresses.
  */
-public record InitialMembers(List<Member> all) {
+public record InitialMembers(List<Member> members) {
     public InitialMembers {
-        all = all.stream().sorted(Comparator.comparing(Member::name)).toList();
-        if (all.isEmpty()) {
+        members = members.stream().sorted(Comparator.comparing(Member::name)).toList();
+        if (members.isEmpty()) {
             throw new IllegalArgumentException("a cluster needs a member");
         }
         Set<String> seen = new HashSet<>();
-        for (Member member : all) {
+        for (Member member : members) {
             if (!seen.add(member.name())) {
                 throw new IllegalArgumentException("member '" + member.name() + "' is listed twice");
             }
@@ -27,21 +27,21 @@ public record InitialMembers(List<Member> all) {
         }
     }
 
-    public Optional<Member> named(String name) {
-        return all.stream().filter(member -> member.name().equals(name)).findFirst();
+    public Optional<Member> findByName(String name) {
+        return members.stream().filter(member -> member.name().equals(name)).findFirst();
     }
 
-    public List<Member> except(String name) {
-        return all.stream().filter(member -> !member.name().equals(name)).toList();
+    public List<Member> membersExcept(String name) {
+        return members.stream().filter(member -> !member.name().equals(name)).toList();
     }
 
     /** Returns the member list as a string that is identical on all nodes started with the same members. */
-    public String canonical() {
-        return all.stream().map(Member::toString).collect(Collectors.joining(","));
+    public String toCanonicalString() {
+        return members.stream().map(Member::toString).collect(Collectors.joining(","));
     }
 
     @Override
     public String toString() {
-        return canonical();
+        return toCanonicalString();
     }
 }

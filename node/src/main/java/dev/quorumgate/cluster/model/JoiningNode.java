@@ -11,20 +11,20 @@ import java.util.stream.Stream;
  * @param node the node's ID and addresses
  * @param previousId the node's ID before it moved to another address, or empty if it was not a member before
  * @param isReady true if the node's Raft server is running and can receive the log
- * @param heardNanos the {@link System#nanoTime} of the node's last join request
+ * @param lastRequestNanos the {@link System#nanoTime} of the node's last join request
  */
-public record JoiningNode(Member node, Optional<NodeId> previousId, boolean isReady, long heardNanos) {
+public record JoiningNode(Member node, Optional<NodeId> previousId, boolean isReady, long lastRequestNanos) {
 
     /**
      * Returns the CLI command, without the program name, that makes a joining node a voter. If a member has the same
      * name or address, the command replaces that member.
      */
-    public static String commandFor(Member node, List<Member> members) {
+    public static String buildAddOrReplaceCommand(Member node, List<Member> members) {
         return Stream.concat(
                         members.stream().filter(member -> member.name().equals(node.name())),
                         members.stream().filter(member -> member.raftAddress().equals(node.raftAddress())))
                 .findFirst()
-                .map(member -> "member replace " + member.name() + " " + node.brief())
-                .orElse("member add " + node.brief() + " --promote");
+                .map(member -> "member replace " + member.name() + " " + node.toShortString())
+                .orElse("member add " + node.toShortString() + " --promote");
     }
 }

@@ -16,7 +16,7 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
 
     /** Creates an initial member of a cluster. An IPv6 {@code host} must have no brackets. */
     public Member(String name, String host, int raftPort, int adminPort) {
-        this(new NodeId(name, Optional.empty()), address(host, raftPort), address(host, adminPort));
+        this(new NodeId(name, Optional.empty()), formatAddress(host, raftPort), formatAddress(host, adminPort));
     }
 
     /**
@@ -24,12 +24,12 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
      *
      * @throws IllegalArgumentException if the node ID is invalid
      */
-    public static Member of(MemberAddress message) {
+    public static Member fromProto(MemberAddress message) {
         return new Member(NodeId.of(message.getPeerId()), message.getRaftAddress(), message.getAdminAddress());
     }
 
     /** Returns the default name of a member that is specified only by its host. */
-    public static String nameOf(String host) {
+    public static String defaultNameFor(String host) {
         return host.replace(':', '-');
     }
 
@@ -41,7 +41,7 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
         return host.matches("(?i)localhost|127\\.[0-9.]+|[0:]*:0*1");
     }
 
-    public MemberAddress toMessage() {
+    public MemberAddress toProto() {
         return MemberAddress.newBuilder()
                 .setName(name())
                 .setPeerId(id.toString())
@@ -50,7 +50,7 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
                 .build();
     }
 
-    private static String address(String host, int port) {
+    private static String formatAddress(String host, int port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
@@ -64,25 +64,25 @@ public record Member(NodeId id, String raftAddress, String adminAddress) {
     }
 
     public int raftPort() {
-        return port(raftAddress);
+        return parsePort(raftAddress);
     }
 
     public int adminPort() {
-        return port(adminAddress);
+        return parsePort(adminAddress);
     }
 
-    private static int port(String address) {
+    private static int parsePort(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
     /** Returns whether the member's name and ports are the defaults, so that the host alone identifies it. */
-    public boolean hasDefaults() {
+    public boolean hasDefaultNameAndPorts() {
         return name().equals(host()) && raftPort() == RAFT_PORT && adminPort() == ADMIN_PORT;
     }
 
     /** Returns this member in its shortest command-line form. */
-    public String brief() {
-        return hasDefaults() ? host() : toString();
+    public String toShortString() {
+        return hasDefaultNameAndPorts() ? host() : toString();
     }
 
     /**

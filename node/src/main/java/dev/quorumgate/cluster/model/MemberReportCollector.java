@@ -14,34 +14,34 @@ import java.util.concurrent.TimeUnit;
  */
 public final class MemberReportCollector {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final long SILENT_TIMEOUT_MILLIS = 30;
+    private static final long UNREACHABLE_TIMEOUT_MILLIS = 30;
 
-    private final ClusterView.Asking asking;
-    private final Map<NodeId, Throwable> silent = new ConcurrentHashMap<>();
+    private final ClusterView.ReportFetcher fetcher;
+    private final Map<NodeId, Throwable> lastFailures = new ConcurrentHashMap<>();
 
-    public MemberReportCollector(ClusterView.Asking asking) {
-        this.asking = asking;
+    public MemberReportCollector(ClusterView.ReportFetcher fetcher) {
+        this.fetcher = fetcher;
     }
 
     /** Collects the status reports of the given members. The future never fails, and any thread may complete it. */
-    public CompletableFuture<ClusterView> of(ClusterConfiguration members) {
-        silent.keySet().removeIf(id -> !members.has(id));
-        return ClusterView.gather(members, this::ask, TIMEOUT);
+    public CompletableFuture<ClusterView> collect(ClusterConfiguration members) {
+        lastFailures.keySet().removeIf(id -> !members.hasMember(id));
+        return ClusterView.collect(members, this::fetchReport, TIMEOUT);
     }
 
-    private CompletableFuture<NodeReport> ask(Member member, Duration timeout) {
-        Throwable before = silent.get(member.id());
-        CompletableFuture<NodeReport> response = asking.ask(member, timeout).whenComplete((report, failure) -> {
+    private CompletableFuture<NodeReport> fetchReport(Member member, Duration timeout) {
+        Throwable lastFailure = lastFailures.get(member.id());
+        CompletableFuture<NodeReport> response = fetcher.fetch(member, timeout).whenComplete((report, failure) -> {
             if (failure == null) {
-                silent.remove(member.id());
+                lastFailures.remove(member.id());
             } else {
-                silent.put(member.id(), failure);
+                lastFailures.put(member.id(), failure);
             }
         });
-        return before == null
+        return lastFailure == null
                 ? response
                 : response.copy()
-                        .orTimeout(SILENT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                        .exceptionallyCompose(any -> CompletableFuture.failedFuture(before));
+                        .orTimeout(UNREACHABLE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .exceptionallyCompose(ignored -> CompletableFuture.failedFuture(lastFailure));
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  */
 public interface Membership {
     /** Returns the nodes that are waiting to be added, or an empty list if this node is not the leader. */
-    List<JoiningNode> waiting();
+    List<JoiningNode> joiningNodes();
 
     /**
      * Changes the configuration in one step, even if the caller disconnects, and then notifies removed members. At most
@@ -18,14 +18,14 @@ public interface Membership {
      *
      * @param from the configuration that the caller has checked; nothing changes if it is no longer current
      * @param to the new configuration, whose index is ignored
-     * @param why a description of the change and its requester, for logging
+     * @param description a description of the change and its requester, for logging
      * @return the log index of the new configuration. Fails with {@link NotLeaderException}, with
      *     {@link ChangeInProgressException} if another change is in progress or {@code from} is outdated, with
      *     {@link MemberUnreachableException} if a new member receives no entries, or with {@link NodeException} if more
      *     than one voter differs or Raft rejects the change (with Raft's message)
      */
-    CompletableFuture<Long> change(
-            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress);
+    CompletableFuture<Long> changeConfiguration(
+            ClusterConfiguration from, ClusterConfiguration to, String description, Consumer<ChangeProgress> progress);
 
     /**
      * The progress of a membership change.

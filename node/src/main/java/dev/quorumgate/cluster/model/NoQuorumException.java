@@ -6,25 +6,25 @@ import java.util.List;
 public final class NoQuorumException extends NodeException {
     private static final long serialVersionUID = 1;
 
-    private final int voters;
-    private final transient List<String> silent;
+    private final int voterCount;
+    private final transient List<String> unreachableVoters;
 
     /**
      * Creates the exception.
      *
-     * @param silent the names of the voters that are known to be unreachable
+     * @param unreachableVoters the names of the voters that are known to be unreachable
      */
-    public NoQuorumException(String message, int voters, List<String> silent) {
+    public NoQuorumException(String message, int voterCount, List<String> unreachableVoters) {
         super(message);
-        this.voters = voters;
-        this.silent = List.copyOf(silent);
+        this.voterCount = voterCount;
+        this.unreachableVoters = List.copyOf(unreachableVoters);
     }
 
-    public int voters() {
-        return voters;
+    public int voterCount() {
+        return voterCount;
     }
 
-    public List<String> silent() {
-        return silent;
+    public List<String> unreachableVoters() {
+        return unreachableVoters;
     }
 }

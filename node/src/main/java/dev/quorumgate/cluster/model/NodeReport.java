@@ -25,16 +25,16 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     public NodeReport {
         Stream.of(message.getVotersList(), message.getNonVotersList(), message.getWaitingList())
                 .flatMap(List::stream)
-                .forEach(Member::of);
-        Member.of(message.getMember());
-        text(message.getLeader()).ifPresent(NodeId::of);
+                .forEach(Member::fromProto);
+        Member.fromProto(message.getMember());
+        optionalIfNotEmpty(message.getLeader()).ifPresent(NodeId::of);
         message.getLeaderlessList().forEach(NodeId::of);
         message.getFollowersList().forEach(follower -> NodeId.of(follower.getPeerId()));
     }
 
     /** Returns the node that produced this report. */
     public Member self() {
-        return Member.of(message.getMember());
+        return Member.fromProto(message.getMember());
     }
 
     public RaftStatus.Role role() {
@@ -50,7 +50,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     /** Returns the leader known to the reporting node. */
     public Optional<NodeId> leader() {
-        return text(message.getLeader()).map(NodeId::of);
+        return optionalIfNotEmpty(message.getLeader()).map(NodeId::of);
     }
 
     public long term() {
@@ -68,7 +68,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /** Returns the cluster membership known to the reporting node. */
     public ClusterConfiguration configuration() {
         return new ClusterConfiguration(
-                message.getConfigurationIndex(), members(message.getVotersList()), members(message.getNonVotersList()));
+                message.getConfigurationIndex(), toMembers(message.getVotersList()), toMembers(message.getNonVotersList()));
     }
 
     public Disk disk() {
@@ -78,15 +78,15 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /** Returns the node's alarms, omitting kinds that this version does not know. */
     public List<Alarm> alarms() {
         return message.getAlarmsList().stream()
-                .flatMap(alarm -> Alarm.of(alarm).stream())
+                .flatMap(alarm -> Alarm.fromProto(alarm).stream())
                 .toList();
     }
 
-    public boolean has(Alarm.Kind kind) {
+    public boolean hasAlarm(Alarm.Kind kind) {
         return alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
-    public boolean drained() {
+    public boolean isDrained() {
         return message.getDrained();
     }
 
@@ -95,18 +95,18 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /** Returns whether the node has or is acquiring permission to stop, and so may stop at any moment. */
-    public boolean mayStop() {
+    public boolean isStopPending() {
         return stopState() == StopState.CLAIMING || stopState() == StopState.PERMITTED;
     }
 
     /** Returns why the node is not ready, or empty if it reports no reason. */
-    public Optional<String> unreadyBecause() {
-        return text(message.getUnreadyBecause());
+    public Optional<String> notReadyReason() {
+        return optionalIfNotEmpty(message.getUnreadyBecause());
     }
 
     /** Returns why the node is impaired, or empty if it is not. */
-    public Optional<String> impairedBecause() {
-        return text(message.getImpairedBecause());
+    public Optional<String> impairmentReason() {
+        return optionalIfNotEmpty(message.getImpairedBecause());
     }
 
     /** Returns the node's recent fsync latency, or zero if the node reports none. */
@@ -119,17 +119,17 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /** Returns whether the node has yet to import its Pushgateway persistence file. */
-    public boolean isTakingOver() {
+    public boolean isTakeoverPending() {
         return message.getTakingOver();
     }
 
     /** Returns whether load balancers should send clients to the node. */
     public boolean isReady() {
-        return !drained() && unreadyBecause().isEmpty();
+        return !isDrained() && notReadyReason().isEmpty();
     }
 
     /** Returns the node's wall-clock time when it produced this report. */
-    public Instant clock() {
+    public Instant wallClockTime() {
         return Instant.ofEpochSecond(0, message.getClockNanos());
     }
 
@@ -139,12 +139,12 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /** Returns the nodes that are waiting to be added, or an empty list if the reporting node is not the leader. */
-    public List<Member> waiting() {
-        return members(message.getWaitingList());
+    public List<Member> joiningNodes() {
+        return toMembers(message.getWaitingList());
     }
 
     /** Returns the members that recently polled the reporting node while they had no leader. */
-    public List<NodeId> leaderless() {
+    public List<NodeId> leaderlessMembers() {
         return message.getLeaderlessList().stream().map(NodeId::of).toList();
     }
 
@@ -168,8 +168,8 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     /** Returns why the leader rejects pushes, or empty if pushes are accepted or the node is not the leader. */
-    public Optional<String> pushesRefusedBecause() {
-        return text(message.getPushesRefusedBecause());
+    public Optional<String> pushRejectionReason() {
+        return optionalIfNotEmpty(message.getPushesRefusedBecause());
     }
 
     /** Returns the URL of the node's web UI, or empty if the node reports no HTTP or HTTPS URL. */
@@ -179,22 +179,22 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     /** Returns the node's recent refused pushes, which a report includes only on request. */
     public List<RefusedPush> refusedPushes() {
-        return message.getRefusedPushesList().stream().map(RefusedPush::of).toList();
+        return message.getRefusedPushesList().stream().map(RefusedPush::fromProto).toList();
     }
 
     public NodeReport withRefusedPushes(List<RefusedPush> pushes) {
         return new NodeReport(message.toBuilder()
                 .clearRefusedPushes()
-                .addAllRefusedPushes(pushes.stream().map(RefusedPush::toMessage).toList())
+                .addAllRefusedPushes(pushes.stream().map(RefusedPush::toProto).toList())
                 .build());
     }
 
-    private static Optional<String> text(String text) {
-        return Optional.of(text).filter(each -> !each.isEmpty());
+    private static Optional<String> optionalIfNotEmpty(String value) {
+        return Optional.of(value).filter(each -> !each.isEmpty());
     }
 
-    private static List<Member> members(List<MemberAddress> addresses) {
-        return addresses.stream().map(Member::of).toList();
+    private static List<Member> toMembers(List<MemberAddress> addresses) {
+        return addresses.stream().map(Member::fromProto).toList();
     }
 
     /**
@@ -207,11 +207,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /**
      * A node's heap budgets and memory pressure.
      *
-     * @param isTight true if the heap is so full that the replicated tables should shrink
+     * @param isUnderPressure true if the heap is so full that the replicated tables should shrink
      */
-    public record Heap(HeapBudgets plan, boolean isTight) {
-        public TableQuota tables(long senderBytes) {
-            return plan.tables(senderBytes, isTight);
+    public record Heap(HeapBudgets budgets, boolean isUnderPressure) {
+        public TableQuota tableQuota(long senderBytes) {
+            return budgets.tableQuota(senderBytes, isUnderPressure);
         }
     }
 }

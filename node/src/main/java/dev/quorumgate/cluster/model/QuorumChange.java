@@ -25,7 +25,7 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
     }
 
     /** The risk that a membership change poses to the quorum. */
-    public enum Verdict {
+    public enum Risk {
         SAFE,
         /** The cluster tolerates a voter failure before the change, but not afterwards. */
         ENDANGERS,
@@ -33,20 +33,20 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
         LOSES
     }
 
-    public Verdict verdict() {
+    public Risk evaluateRisk() {
         if (after.voters() == 0 || after.tolerance() < 0) {
-            return Verdict.LOSES;
+            return Risk.LOSES;
         }
-        return after.tolerance() < before.tolerance() && after.tolerance() < 1 ? Verdict.ENDANGERS : Verdict.SAFE;
+        return after.tolerance() < before.tolerance() && after.tolerance() < 1 ? Risk.ENDANGERS : Risk.SAFE;
     }
 
     /** Returns whether an operator may force the change, which requires at least one voter to remain. */
-    public boolean mayBeForced() {
+    public boolean canBeForced() {
         return after.voters() > 0;
     }
 
     /** Returns advice for the operator if the change increases the voter count to an even number. */
-    public Optional<String> note() {
+    public Optional<String> voterCountHint() {
         if (before.voters() == 1 && after.voters() == 2) {
             return Optional.of("from now on losing either voter stops the cluster; add a third voter");
         }

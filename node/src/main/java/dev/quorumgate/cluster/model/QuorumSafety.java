@@ -8,30 +8,30 @@ import java.util.function.Predicate;
  * The failure tolerance of a cluster: how many voters it can lose and still have a quorum.
  *
  * @param healthy the number of voters that respond, are caught up and have free disk space
- * @param full the number of voters that would be healthy if they had free disk space
+ * @param diskFull the number of voters that would be healthy if they had free disk space
  * @param tolerance how many more voters can fail without a loss of quorum; negative if the quorum is already lost
  */
-public record QuorumSafety(int voters, int majority, int healthy, int full, int tolerance) {
+public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull, int tolerance) {
     public static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy) {
         return of(voters, isHealthy, id -> false);
     }
 
-    static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy, Predicate<NodeId> isFull) {
-        int majority = majorityOf(voters.size());
+    static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy, Predicate<NodeId> isDiskFull) {
+        int quorumSize = quorumSizeOf(voters.size());
         int healthy = (int) voters.stream().map(Member::id).filter(isHealthy).count();
-        int full = (int) voters.stream().map(Member::id).filter(isFull).count();
-        return new QuorumSafety(voters.size(), majority, healthy, full, healthy - majority);
+        int diskFull = (int) voters.stream().map(Member::id).filter(isDiskFull).count();
+        return new QuorumSafety(voters.size(), quorumSize, healthy, diskFull, healthy - quorumSize);
     }
 
     /**
      * Returns whether a quorum of voters is available. Voters with full disks count, because they are still running,
      * although they reject pushes.
      */
-    public boolean hasMajority() {
-        return healthy + full >= majority;
+    public boolean hasQuorum() {
+        return healthy + diskFull >= quorumSize;
     }
 
-    public static int majorityOf(int voters) {
+    public static int quorumSizeOf(int voters) {
         return voters / 2 + 1;
     }
 
@@ -40,7 +40,7 @@ public record QuorumSafety(int voters, int majority, int healthy, int full, int 
         String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
         if (tolerance < 0) {
             return counts
-                    + (hasMajority()
+                    + (hasQuorum()
                             ? "too few members have disk space for pushes"
                             : "no majority, nothing can be stored");
         }

@@ -7,9 +7,9 @@ import java.util.Optional;
  * This node's progress in writing and applying its Raft log.
  *
  * @param directory the directory that contains the Raft log
- * @param awaitedStore the store's directory if the apply thread is waiting for the store, or empty otherwise
+ * @param blockingStoreDirectory the store's directory if the apply thread is waiting for the store, or empty otherwise
  */
-public record RaftProgress(Path directory, Stage written, Stage applied, Optional<Path> awaitedStore) {
+public record RaftProgress(Path directory, Stage written, Stage applied, Optional<Path> blockingStoreDirectory) {
     /** The last log index that has been written or applied, and whether more entries are pending. */
-    public record Stage(long index, boolean hasWork) {}
+    public record Stage(long index, boolean hasPendingEntries) {}
 }

@@ -31,13 +31,13 @@ public record RefusedPush(
     private static final int KEY_BYTES_MAX = 1000;
 
     public RefusedPush {
-        request = Utf16.cut(request, REQUEST_LENGTH_MAX);
-        reason = Utf16.cut(reason, REASON_LENGTH_MAX);
+        request = Utf16.truncate(request, REQUEST_LENGTH_MAX);
+        reason = Utf16.truncate(reason, REASON_LENGTH_MAX);
         key = key.filter(each -> each.encoded().length <= KEY_BYTES_MAX);
     }
 
     /** Returns the grouping key with the given labels, or empty if the labels are invalid. */
-    public static Optional<GroupingKey> keyOf(Map<String, String> labels) {
+    public static Optional<GroupingKey> toGroupingKey(Map<String, String> labels) {
         try {
             return Optional.of(GroupingKey.of(labels));
         } catch (IllegalArgumentException e) {
@@ -54,7 +54,7 @@ public record RefusedPush(
      * Returns whether the push was definitely not stored. After a 503 or 504, it may have been stored anyway, or
      * retried on another node by a load balancer.
      */
-    public boolean isFinal() {
+    public boolean isDefinitelyRejected() {
         return status != 503 && status != 504;
     }
 
@@ -62,19 +62,19 @@ public record RefusedPush(
         return new RefusedPush(time, node, source, request, key, status, reason, total);
     }
 
-    static RefusedPush of(dev.quorumgate.proto.admin.RefusedPush message) {
+    static RefusedPush fromProto(dev.quorumgate.proto.admin.RefusedPush message) {
         return new RefusedPush(
                 Instant.ofEpochSecond(0, message.getTimeNanos()),
                 message.getNode(),
                 message.getSource(),
                 message.getRequest(),
-                keyOf(message.getLabelsMap()),
+                toGroupingKey(message.getLabelsMap()),
                 message.getStatus(),
                 message.getReason(),
                 message.getCount());
     }
 
-    public dev.quorumgate.proto.admin.RefusedPush toMessage() {
+    public dev.quorumgate.proto.admin.RefusedPush toProto() {
         return dev.quorumgate.proto.admin.RefusedPush.newBuilder()
                 .setTimeNanos(ChronoUnit.NANOS.between(Instant.EPOCH, time))
                 .setNode(node)

@@ -28,8 +28,8 @@ public final class StopPermission {
      * Records that a client is waiting for permission to stop this node. The record expires after the given time,
      * because the client may be killed.
      */
-    public synchronized void queueFor(Duration time) {
-        queuedUntilNanos = System.nanoTime() + time.toNanos();
+    public synchronized void recordWaitingClient(Duration ttl) {
+        queuedUntilNanos = System.nanoTime() + ttl.toNanos();
     }
 
     /**
@@ -46,7 +46,7 @@ public final class StopPermission {
     public synchronized void revoke() {
         isGranted = false;
         claims.clear();
-        queueFor(Duration.ZERO);
+        recordWaitingClient(Duration.ZERO);
     }
 
     /** An attempt to acquire permission to stop this node. */

@@ -11,7 +11,7 @@ import java.io.IOException;
  * {@link InitialBootstrap} explains the protocol. Thread-safe.
  */
 public final class BootstrapHandshake {
-    private final NodeIdentity own;
+    private final NodeIdentity localIdentity;
     private final boolean hasBackup;
     private volatile boolean isConfirmed;
 
@@ -20,18 +20,18 @@ public final class BootstrapHandshake {
      *
      * @param hasBackup true if a new cluster must be restored from a backup
      */
-    public BootstrapHandshake(NodeIdentity own, boolean hasBackup) {
+    public BootstrapHandshake(NodeIdentity localIdentity, boolean hasBackup) {
         this.hasBackup = hasBackup;
-        this.own = own;
+        this.localIdentity = localIdentity;
     }
 
     /** Records in the data directory that this node is now a member of the given cluster. */
-    void begin(String clusterId) throws IOException {
-        own.become(identity -> identity.in(clusterId).founding());
+    void recordBootstrapComplete(String clusterId) throws IOException {
+        localIdentity.update(identity -> identity.withClusterId(clusterId).asActiveMember());
     }
 
     /** Records that a quorum has confirmed that this node is up to date. */
-    public void confirmed() {
+    public void recordQuorumConfirmation() {
         isConfirmed = true;
     }
 
@@ -39,44 +39,44 @@ public final class BootstrapHandshake {
      * Returns whether this node has yet to restore its initial backup. Until then it rejects all handshakes, because
      * the other members would bootstrap an empty cluster.
      */
-    public boolean mustRestore() {
-        return hasBackup && !own.get().hasCluster();
+    public boolean isRestorePending() {
+        return hasBackup && !localIdentity.get().hasCluster();
     }
 
     DataDirectory.Identity identity() {
-        return own.get();
+        return localIdentity.get();
     }
 
-    synchronized GreetReply greet(GreetRequest caller) throws IOException {
-        DataDirectory.Identity identity = own.get();
+    synchronized GreetReply handleRequest(GreetRequest request) throws IOException {
+        DataDirectory.Identity identity = localIdentity.get();
         GreetReply.Builder reply = GreetReply.newBuilder()
                 .setNodeId(identity.node())
                 .setInitialMembers(identity.initialMembers())
                 .setIncarnation(identity.incarnation())
                 .setClusterId(identity.clusterId())
-                .setStage(stage(identity));
+                .setStage(bootstrapStage(identity));
         // A member that joined later has had no handshake with the initial members, none of which may bootstrap a new
         // cluster.
-        boolean cameLater = identity.id().suffix().isPresent();
-        boolean hasJoined = identity.origin() == DataDirectory.Identity.Origin.JOINED && identity.founded();
-        if (mustRestore() || (!isOfTheSame(caller.getClusterId(), identity) && !hasJoined)) {
+        boolean joinedLater = identity.id().suffix().isPresent();
+        boolean hasJoined = identity.origin() == DataDirectory.Identity.Origin.JOINED && identity.hasParticipated();
+        if (isRestorePending() || (!isSameCluster(request.getClusterId(), identity) && !hasJoined)) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_MEMBERS).build();
         }
-        if (caller.getNodeId().equals(identity.node())) {
+        if (request.getNodeId().equals(identity.node())) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_NODE).build();
         }
-        String known = own.knownMembers().get(caller.getNodeId());
-        if (known == null ? cameLater : !known.equals(caller.getIncarnation())) {
+        String storedIncarnation = localIdentity.readMemberDirectoryIds().get(request.getNodeId());
+        if (storedIncarnation == null ? joinedLater : !storedIncarnation.equals(request.getIncarnation())) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_INCARNATION)
-                    .setIncarnation(known == null ? "" : known)
+                    .setIncarnation(storedIncarnation == null ? "" : storedIncarnation)
                     .build();
         }
-        own.rememberMember(caller.getNodeId(), caller.getIncarnation());
+        localIdentity.recordMemberDirectoryId(request.getNodeId(), request.getIncarnation());
         return reply.setVerdict(GreetReply.Verdict.WELCOME).build();
     }
 
-    private GreetReply.Stage stage(DataDirectory.Identity identity) {
-        if (!identity.founded()) {
+    private GreetReply.Stage bootstrapStage(DataDirectory.Identity identity) {
+        if (!identity.hasParticipated()) {
             return GreetReply.Stage.BEGINNING;
         }
         return isConfirmed ? GreetReply.Stage.CONFIRMED : GreetReply.Stage.MEMBER;
@@ -86,8 +86,8 @@ public final class BootstrapHandshake {
      * Returns whether the ID in a handshake matches this node's handshake ID, or its cluster ID, which a downgraded
      * node sends instead.
      */
-    private static boolean isOfTheSame(String greeting, DataDirectory.Identity identity) {
-        return greeting.equals(identity.greetingId()) || greeting.equals(identity.clusterId());
+    private static boolean isSameCluster(String handshakeId, DataDirectory.Identity identity) {
+        return handshakeId.equals(identity.handshakeId()) || handshakeId.equals(identity.clusterId());
     }
 
     /**
@@ -96,21 +96,21 @@ public final class BootstrapHandshake {
      * @throws IOException if a different ID is already stored: the node has lost its data, and must not be mistaken for
      *     the original member
      */
-    synchronized void remember(GreetReply response) throws IOException {
-        String known = own.knownMembers().get(response.getNodeId());
-        if (known != null && !known.equals(response.getIncarnation())) {
+    synchronized void storeMemberDirectoryId(GreetReply response) throws IOException {
+        String storedIncarnation = localIdentity.readMemberDirectoryIds().get(response.getNodeId());
+        if (storedIncarnation != null && !storedIncarnation.equals(response.getIncarnation())) {
             throw new IOException("member '" + response.getNodeId() + "' has a different data directory ("
-                    + response.getIncarnation() + ") than the one this node has recorded for it (" + known
+                    + response.getIncarnation() + ") than the one this node has recorded for it (" + storedIncarnation
                     + "): it has lost its data. Put its old data directory back, or replace it: quorumgate member replace "
                     + response.getNodeId());
         }
-        own.rememberMember(response.getNodeId(), response.getIncarnation());
+        localIdentity.recordMemberDirectoryId(response.getNodeId(), response.getIncarnation());
     }
 
-    GreetRequest request() {
-        DataDirectory.Identity identity = own.get();
+    GreetRequest buildRequest() {
+        DataDirectory.Identity identity = localIdentity.get();
         return GreetRequest.newBuilder()
-                .setClusterId(identity.greetingId())
+                .setClusterId(identity.handshakeId())
                 .setNodeId(identity.node())
                 .setIncarnation(identity.incarnation())
                 .setInitialMembers(identity.initialMembers())

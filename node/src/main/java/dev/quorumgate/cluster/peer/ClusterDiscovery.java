@@ -17,59 +17,59 @@ import java.util.function.Function;
  * response can prove that a cluster exists, but ruling it out requires responses from all members.
  */
 public final class ClusterDiscovery {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(300);
 
     private final List<Member> others;
-    private final Function<Member, CompletableFuture<GreetReply>> greeting;
+    private final Function<Member, CompletableFuture<GreetReply>> sendHandshake;
 
     public ClusterDiscovery(InitialMembers members, BootstrapHandshake handshake, PeerClient client) {
-        this.others = members.except(handshake.identity().node());
-        this.greeting = member -> client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT);
+        this.others = members.membersExcept(handshake.identity().node());
+        this.sendHandshake = member -> client.sendHandshake(member.adminAddress(), handshake.buildRequest(), REQUEST_TIMEOUT);
     }
 
     /**
      * Polls the other initial members, and returns whether a cluster was bootstrapped without this node's data
      * directory.
      *
-     * @param needsWelcome true to keep waiting while a new member rejects the handshake, because it may be about to
+     * @param requireAcceptance true to keep waiting while a new member rejects the handshake, because it may be about to
      *     join or to restore a backup
      * @param progress receives a status message whenever the reason for waiting changes
      */
-    public boolean findsCluster(boolean needsWelcome, Consumer<String> progress) throws InterruptedException {
-        String reported = "";
+    public boolean detectExistingCluster(boolean requireAcceptance, Consumer<String> progress) throws InterruptedException {
+        String lastStatus = "";
         while (true) {
-            List<CompletableFuture<GreetReply>> asked =
-                    others.stream().map(greeting).toList();
-            List<String> awaited = new ArrayList<>();
+            List<CompletableFuture<GreetReply>> responses =
+                    others.stream().map(sendHandshake).toList();
+            List<String> pendingMembers = new ArrayList<>();
             for (int i = 0; i < others.size(); i++) {
-                String who = others.get(i).name() + " at " + others.get(i).adminAddress();
+                String memberLabel = others.get(i).name() + " at " + others.get(i).adminAddress();
                 try {
-                    GreetReply response = asked.get(i).get();
-                    boolean isWelcome = response.getVerdict() == GreetReply.Verdict.WELCOME;
-                    if (!isWelcome && response.getStage() != GreetReply.Stage.BEGINNING) {
+                    GreetReply response = responses.get(i).get();
+                    boolean isAccepted = response.getVerdict() == GreetReply.Verdict.WELCOME;
+                    if (!isAccepted && response.getStage() != GreetReply.Stage.BEGINNING) {
                         return true;
                     }
-                    if (!isWelcome && needsWelcome) {
-                        awaited.add(who + " (" + disagreement(response) + ")");
+                    if (!isAccepted && requireAcceptance) {
+                        pendingMembers.add(memberLabel + " (" + describeRejection(response) + ")");
                     }
                 } catch (ExecutionException e) {
-                    awaited.add(who + " (" + CallFailure.explain(e) + ")");
+                    pendingMembers.add(memberLabel + " (" + CallFailure.describeWithHint(e) + ")");
                 }
             }
-            if (awaited.isEmpty()) {
+            if (pendingMembers.isEmpty()) {
                 return false;
             }
-            String waiting = "bootstrap is waiting for " + String.join(" and ", awaited);
-            if (!waiting.equals(reported)) {
-                progress.accept(waiting);
-                reported = waiting;
+            String status = "bootstrap is waiting for " + String.join(" and ", pendingMembers);
+            if (!status.equals(lastStatus)) {
+                progress.accept(status);
+                lastStatus = status;
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(RETRY_DELAY.toMillis());
         }
     }
 
-    private static String disagreement(GreetReply response) {
+    private static String describeRejection(GreetReply response) {
         return switch (response.getVerdict()) {
             case OTHER_INCARNATION ->
                 "it has recorded a different data directory for this node; if this cluster has never worked, empty all data directories";

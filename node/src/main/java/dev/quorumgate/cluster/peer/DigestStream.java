@@ -13,43 +13,43 @@ import java.util.List;
 
 /** Streams group hashes between nodes, in batches and with backpressure. */
 final class DigestStream {
-    private static final int GROUPS_AT_A_TIME = 1000;
+    private static final int GROUPS_PER_MESSAGE = 1000;
 
     private DigestStream() {}
 
     static void send(Iterator<GroupDigest> digests, FlowControlledStream<DigestsReply> out) {
         try {
             while (digests.hasNext()) {
-                DigestsReply.Builder part = DigestsReply.newBuilder();
-                while (digests.hasNext() && part.getGroupsCount() < GROUPS_AT_A_TIME) {
-                    GroupDigest each = digests.next();
-                    part.addGroupsBuilder()
-                            .setKey(ByteString.copyFrom(each.key()))
-                            .setHash(each.hash());
+                DigestsReply.Builder batch = DigestsReply.newBuilder();
+                while (digests.hasNext() && batch.getGroupsCount() < GROUPS_PER_MESSAGE) {
+                    GroupDigest digest = digests.next();
+                    batch.addGroupsBuilder()
+                            .setKey(ByteString.copyFrom(digest.key()))
+                            .setHash(digest.hash());
                 }
-                out.send(part.build());
+                out.send(batch.build());
             }
             out.complete();
-        } catch (FlowControlledStream.NobodyListensException e) {
-            out.abandon();
+        } catch (FlowControlledStream.CallAbandonedException e) {
+            out.failWithDeadlineExceeded();
         } catch (InterruptedException e) {
             out.fail(Status.UNAVAILABLE.withDescription("this node is stopping").asRuntimeException());
             Thread.currentThread().interrupt();
         }
     }
 
-    static Iterator<GroupDigest> receive(Iterator<DigestsReply> parts) {
+    static Iterator<GroupDigest> receive(Iterator<DigestsReply> batches) {
         return new Iterator<>() {
-            private Iterator<DigestsReply.Group> part =
+            private Iterator<DigestsReply.Group> batch =
                     List.<DigestsReply.Group>of().iterator();
 
             @Override
             public boolean hasNext() {
                 try {
-                    while (!part.hasNext() && parts.hasNext()) {
-                        part = parts.next().getGroupsList().iterator();
+                    while (!batch.hasNext() && batches.hasNext()) {
+                        batch = batches.next().getGroupsList().iterator();
                     }
-                    return part.hasNext();
+                    return batch.hasNext();
                 } catch (StatusRuntimeException e) {
                     throw new UncheckedIOException(new IOException(
                             "the connection broke while group hashes were being sent: " + e.getMessage(), e));
@@ -58,7 +58,7 @@ final class DigestStream {
 
             @Override
             public GroupDigest next() {
-                DigestsReply.Group group = part.next();
+                DigestsReply.Group group = batch.next();
                 return new GroupDigest(group.getKey().toByteArray(), group.getHash());
             }
         };

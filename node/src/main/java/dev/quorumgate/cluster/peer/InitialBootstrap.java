@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
  * handshake also detects mismatched member lists.
  */
 public final class InitialBootstrap {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final InitialMembers members;
     private final BootstrapHandshake handshake;
@@ -53,50 +53,50 @@ public final class InitialBootstrap {
      * @param progress receives a status message whenever the reason for waiting changes
      * @throws IOException if this node must not become a member; the message gives the reason and the remedy
      */
-    public void await(Consumer<String> progress) throws IOException, InterruptedException {
-        String reported = "";
-        while (!handshake.identity().founded()) {
-            Map<Member, String> silent = new LinkedHashMap<>();
-            Map<String, GreetReply> responses = askAll(others(), silent::put);
-            if (responses.size() == others().size()) {
-                handshake.begin(clusterId(responses));
+    public void awaitCompletion(Consumer<String> progress) throws IOException, InterruptedException {
+        String lastMessage = "";
+        while (!handshake.identity().hasParticipated()) {
+            Map<Member, String> unreachable = new LinkedHashMap<>();
+            Map<String, GreetReply> responses = sendHandshakes(otherMembers(), unreachable::put);
+            if (responses.size() == otherMembers().size()) {
+                handshake.recordBootstrapComplete(determineClusterId(responses));
                 return;
             }
-            String waiting = silent.keySet().stream()
+            String status = unreachable.keySet().stream()
                             .map(Member::name)
                             .collect(Collectors.joining(", ", "bootstrap is waiting for ", " to respond"))
-                    + silent.entrySet().stream()
-                            .map(each -> each.getKey().adminAddress() + " (" + each.getValue() + ")")
+                    + unreachable.entrySet().stream()
+                            .map(entry -> entry.getKey().adminAddress() + " (" + entry.getValue() + ")")
                             .collect(Collectors.joining(" and ", " at ", ""));
-            if (!waiting.equals(reported)) {
-                progress.accept(waiting);
-                reported = waiting;
+            if (!status.equals(lastMessage)) {
+                progress.accept(status);
+                lastMessage = status;
             }
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(RETRY_DELAY.toMillis());
         }
     }
 
     /**
      * Repeats the handshake until every other initial member has responded. Called once this node is a member.
      *
-     * @param isFounder tests whether the named member is still the node that bootstrapped the cluster
-     * @param trouble receives problems of another member, which detects the same problem at its startup and exits
+     * @param isInitialMember tests whether the named member is still the node that bootstrapped the cluster
+     * @param onError receives problems of another member, which detects the same problem at its startup and exits
      */
-    public void greetTheRest(Predicate<String> isFounder, Consumer<String> trouble) throws InterruptedException {
-        Set<String> answered = new TreeSet<>();
-        String reported = "";
-        while (!answered.containsAll(
-                founders(isFounder).stream().map(Member::name).toList())) {
+    public void completeHandshakes(Predicate<String> isInitialMember, Consumer<String> onError) throws InterruptedException {
+        Set<String> responded = new TreeSet<>();
+        String lastMessage = "";
+        while (!responded.containsAll(
+                remainingInitialMembers(isInitialMember).stream().map(Member::name).toList())) {
             try {
-                answered.addAll(
-                        askAll(founders(isFounder), (member, reason) -> {}).keySet());
+                responded.addAll(
+                        sendHandshakes(remainingInitialMembers(isInitialMember), (member, reason) -> {}).keySet());
             } catch (IOException e) {
-                if (!reported.equals(e.getMessage())) {
-                    reported = String.valueOf(e.getMessage());
-                    trouble.accept(reported);
+                if (!lastMessage.equals(e.getMessage())) {
+                    lastMessage = String.valueOf(e.getMessage());
+                    onError.accept(lastMessage);
                 }
             }
-            Thread.sleep(PAUSE.toMillis() * 10);
+            Thread.sleep(RETRY_DELAY.toMillis() * 10);
         }
     }
 
@@ -104,20 +104,20 @@ public final class InitialBootstrap {
      * Asks the other initial members once, at a restart, whether they recognize this node's data directory. Unreachable
      * members do not block startup.
      *
-     * @param isFounder tests whether the named member is still the node that bootstrapped the cluster
+     * @param isInitialMember tests whether the named member is still the node that bootstrapped the cluster
      * @throws IOException if this node must not start; the message gives the reason and the remedy
      */
-    public void requireKnown(Predicate<String> isFounder) throws IOException, InterruptedException {
-        returnCheck().run(founders(isFounder));
+    public void verifyDirectoryWithPeers(Predicate<String> isInitialMember) throws IOException, InterruptedException {
+        newRejoinCheck().run(remainingInitialMembers(isInitialMember));
     }
 
-    private RejoinCheck returnCheck() {
+    private RejoinCheck newRejoinCheck() {
         return new RejoinCheck(
                 handshake.identity(),
-                member -> client.greet(member.adminAddress(), handshake.request(), RejoinCheck.FIRST_RESPONSE));
+                member -> client.sendHandshake(member.adminAddress(), handshake.buildRequest(), RejoinCheck.FIRST_RESPONSE_TIMEOUT));
     }
 
-    private String clusterId(Map<String, GreetReply> responses) {
+    private String determineClusterId(Map<String, GreetReply> responses) {
         DataDirectory.Identity self = handshake.identity();
         if (self.origin() == DataDirectory.Identity.Origin.RESTORED) {
             return self.clusterId(); // the snapshot contains this ID, and 'backup restore' printed it
@@ -131,39 +131,39 @@ public final class InitialBootstrap {
         }
         if (responses.values().stream()
                 .anyMatch(response -> response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED)) {
-            return self.greetingId(); // a member runs an older version, which supports only this ID
+            return self.handshakeId(); // a member runs an older version, which supports only this ID
         }
         SortedMap<String, String> directories = new TreeMap<>(Map.of(self.node(), self.incarnation()));
         responses.forEach((name, response) -> directories.put(name, response.getIncarnation()));
-        return BootstrapIds.ofDirectories(self.initialMembers(), directories);
+        return BootstrapIds.deriveClusterId(self.initialMembers(), directories);
     }
 
     /**
      * Sends a handshake to the given members in parallel, and returns their responses by member name.
      *
-     * @param silent receives each unreachable member and the failure reason
+     * @param onUnreachable receives each unreachable member and the failure reason
      */
-    private Map<String, GreetReply> askAll(List<Member> members, BiConsumer<Member, String> silent)
+    private Map<String, GreetReply> sendHandshakes(List<Member> members, BiConsumer<Member, String> onUnreachable)
             throws IOException, InterruptedException {
-        Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
+        Map<Member, CompletableFuture<GreetReply>> pending = new LinkedHashMap<>();
         for (Member member : members) {
-            asked.put(member, client.greet(member.adminAddress(), handshake.request(), ASK_TIMEOUT));
+            pending.put(member, client.sendHandshake(member.adminAddress(), handshake.buildRequest(), REQUEST_TIMEOUT));
         }
         Map<String, GreetReply> responses = new TreeMap<>();
-        for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
+        for (Map.Entry<Member, CompletableFuture<GreetReply>> entry : pending.entrySet()) {
             try {
-                GreetReply response = each.getValue().get();
-                if (handshake.identity().founded()) {
-                    returnCheck().refuseIfContradicted(each.getKey(), response);
+                GreetReply response = entry.getValue().get();
+                if (handshake.identity().hasParticipated()) {
+                    newRejoinCheck().requireMatchingIdentity(entry.getKey(), response);
                 }
                 if (isOlderVersionInThisCluster(response)) {
                     continue; // retried until the member is upgraded
                 }
-                refuseIfUnwelcome(each.getKey(), response);
-                handshake.remember(response);
-                responses.put(each.getKey().name(), response);
+                requireHandshakeAccepted(entry.getKey(), response);
+                handshake.storeMemberDirectoryId(response);
+                responses.put(entry.getKey().name(), response);
             } catch (ExecutionException e) {
-                silent.accept(each.getKey(), CallFailure.explain(e));
+                onUnreachable.accept(entry.getKey(), CallFailure.describeWithHint(e));
             }
         }
         return responses;
@@ -174,63 +174,63 @@ public final class InitialBootstrap {
      * cluster ID in the request.
      */
     private boolean isOlderVersionInThisCluster(GreetReply response) {
-        return handshake.identity().founded()
+        return handshake.identity().hasParticipated()
                 && response.getStage() == GreetReply.Stage.STAGE_UNSPECIFIED
                 && response.getVerdict() == GreetReply.Verdict.OTHER_MEMBERS
-                && response.getInitialMembers().equals(members.canonical());
+                && response.getInitialMembers().equals(members.toCanonicalString());
     }
 
-    private void refuseIfUnwelcome(Member asked, GreetReply response) throws IOException {
+    private void requireHandshakeAccepted(Member peer, GreetReply response) throws IOException {
         String self = handshake.identity().node();
         switch (response.getVerdict()) {
             case WELCOME -> {
-                if (!response.getNodeId().equals(asked.name())) {
-                    throw new IOException("member '" + asked.name() + "' is configured at " + asked.adminAddress()
+                if (!response.getNodeId().equals(peer.name())) {
+                    throw new IOException("member '" + peer.name() + "' is configured at " + peer.adminAddress()
                             + ", but '" + response.getNodeId() + "' responds there; correct --cluster.initial-members");
                 }
             }
-            case OTHER_MEMBERS -> throw new IOException(otherCluster(asked, response));
+            case OTHER_MEMBERS -> throw new IOException(describeClusterMismatch(peer, response));
             case OTHER_NODE ->
-                throw new IOException("the node at " + asked.adminAddress() + " is also named '" + self
+                throw new IOException("the node at " + peer.adminAddress() + " is also named '" + self
                         + "'; each member needs its own --cluster.node-id and address");
             case OTHER_INCARNATION ->
                 throw new IOException(
                         (response.getIncarnation().isEmpty()
-                                        ? "'" + asked.name() + "' at " + asked.adminAddress()
+                                        ? "'" + peer.name() + "' at " + peer.adminAddress()
                                                 + " belongs to a cluster that was bootstrapped without this data directory"
-                                        : "member '" + self + "' is known to '" + asked.name()
+                                        : "member '" + self + "' is known to '" + peer.name()
                                                 + "' with a different data directory (" + response.getIncarnation()
                                                 + ")")
                                 + ". A member that lost its data must not vote again under its old name. Put the old data directory back, or replace the member: "
-                                + RejoinInstructions.steps(self, asked.adminAddress())
+                                + RejoinInstructions.format(self, peer.adminAddress())
                                 + ". If that is the address of another cluster, correct --cluster.initial-members. If this cluster has never worked, empty the data directories of all members");
             case VERDICT_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IOException("'" + asked.name() + "' at " + asked.adminAddress()
+                throw new IOException("'" + peer.name() + "' at " + peer.adminAddress()
                         + " sent a response that this node does not recognize; do all members run the same version?");
         }
     }
 
-    private List<Member> founders(Predicate<String> isFounder) {
-        return others().stream().filter(member -> isFounder.test(member.name())).toList();
+    private List<Member> remainingInitialMembers(Predicate<String> isInitialMember) {
+        return otherMembers().stream().filter(member -> isInitialMember.test(member.name())).toList();
     }
 
     /**
      * Builds the error message for a node that belongs to another cluster. Two clusters have different member lists,
      * unless one was restored from a backup of the other.
      */
-    private String otherCluster(Member asked, GreetReply response) {
-        String there = "'" + response.getNodeId() + "' at " + asked.adminAddress();
-        if (response.getInitialMembers().equals(members.canonical())) {
-            return there
+    private String describeClusterMismatch(Member peer, GreetReply response) {
+        String peerLabel = "'" + response.getNodeId() + "' at " + peer.adminAddress();
+        if (response.getInitialMembers().equals(members.toCanonicalString())) {
+            return peerLabel
                     + " belongs to another cluster with the same members: the data directory of one of the two nodes was created from a backup or by 'recover apply', and the other was not, or was created from a different file. Restore the same file for all members, or set --backup.restore-from on all of them";
         }
-        return "member lists differ: this node has '" + members.canonical() + "', " + there + " has '"
+        return "member lists differ: this node has '" + members.toCanonicalString() + "', " + peerLabel + " has '"
                 + response.getInitialMembers()
                 + "'; start all members with the same --cluster.initial-members. If that node is in a running cluster that this one should join, add --cluster.join="
-                + asked.adminAddress() + " to the flags of this node";
+                + peer.adminAddress() + " to the flags of this node";
     }
 
-    private List<Member> others() {
-        return members.except(handshake.identity().node());
+    private List<Member> otherMembers() {
+        return members.membersExcept(handshake.identity().node());
     }
 }

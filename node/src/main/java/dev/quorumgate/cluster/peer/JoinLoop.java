@@ -23,32 +23,32 @@ import java.util.function.Consumer;
  * node. Not thread-safe.
  */
 public final class JoinLoop {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
     private static final long CHECK_MILLIS = 100;
 
     private final List<String> addresses;
     private final Member self;
-    private final Software software;
-    private final NodeIdentity own;
+    private final VersionInfo versionInfo;
+    private final NodeIdentity localIdentity;
     private final PeerClient client;
-    private final Set<String> learned = new LinkedHashSet<>();
-    private String reported = "";
+    private final Set<String> discoveredAddresses = new LinkedHashSet<>();
+    private String lastStatus = "";
 
     /** This node's software version, and the highest log and store formats that it can read. */
-    public record Software(String version, int logFormatMax, int storeFormatMax) {}
+    public record VersionInfo(String version, int logFormatMax, int storeFormatMax) {}
 
     /**
      * Creates the loop.
      *
      * @param addresses the admin addresses of some members, as {@code host:port}
      */
-    public JoinLoop(List<String> addresses, Member self, Software software, NodeIdentity own, PeerClient client) {
+    public JoinLoop(List<String> addresses, Member self, VersionInfo versionInfo, NodeIdentity localIdentity, PeerClient client) {
         this.addresses = List.copyOf(addresses);
         this.self = self;
-        this.software = software;
-        this.own = own;
+        this.versionInfo = versionInfo;
+        this.localIdentity = localIdentity;
         this.client = client;
     }
 
@@ -59,11 +59,11 @@ public final class JoinLoop {
      * @throws IOException if the cluster rejects this node in its current state; the message gives the reason and the
      *     remedy
      */
-    public void awaitCluster(Consumer<String> progress) throws IOException, InterruptedException {
-        while (own.clusterId().isEmpty()) {
-            ask(false, progress);
-            if (own.clusterId().isEmpty()) {
-                Thread.sleep(BETWEEN_QUESTIONS.toMillis());
+    public void awaitClusterId(Consumer<String> progress) throws IOException, InterruptedException {
+        while (localIdentity.clusterId().isEmpty()) {
+            attemptJoin(false, progress);
+            if (localIdentity.clusterId().isEmpty()) {
+                Thread.sleep(REQUEST_INTERVAL.toMillis());
             }
         }
     }
@@ -73,17 +73,17 @@ public final class JoinLoop {
      *
      * @param isMember tests whether the Raft log received so far makes this node a member
      */
-    public void awaitAdmission(BooleanSupplier isMember, Consumer<String> progress)
+    public void awaitMembership(BooleanSupplier isMember, Consumer<String> progress)
             throws IOException, InterruptedException {
-        long nextQuestion = System.nanoTime();
+        long nextRequestNanos = System.nanoTime();
         while (!isMember.getAsBoolean()) {
-            if (nextQuestion - System.nanoTime() <= 0) {
-                ask(true, progress);
-                nextQuestion = System.nanoTime() + BETWEEN_QUESTIONS.toNanos();
+            if (nextRequestNanos - System.nanoTime() <= 0) {
+                attemptJoin(true, progress);
+                nextRequestNanos = System.nanoTime() + REQUEST_INTERVAL.toNanos();
             }
             Thread.sleep(CHECK_MILLIS);
         }
-        own.become(DataDirectory.Identity::founding);
+        localIdentity.update(DataDirectory.Identity::asActiveMember);
     }
 
     /**
@@ -92,31 +92,31 @@ public final class JoinLoop {
      *
      * @throws IOException if the addresses lead to another cluster
      */
-    public void refuseIfForeign() throws IOException, InterruptedException {
-        long end = System.nanoTime() + CHECK_TIMEOUT.toNanos();
-        while (askAll(false, failure -> {}).isEmpty() && end - System.nanoTime() > 0) {
+    public void requireSameCluster() throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + CHECK_TIMEOUT.toNanos();
+        while (sendToAnyMember(false, failure -> {}).isEmpty() && deadlineNanos - System.nanoTime() > 0) {
             Thread.sleep(CHECK_MILLIS);
         }
     }
 
-    private void ask(boolean ready, Consumer<String> progress) throws IOException, InterruptedException {
+    private void attemptJoin(boolean ready, Consumer<String> progress) throws IOException, InterruptedException {
         List<String> failures = new ArrayList<>();
-        Optional<JoinReply> reply = askAll(ready, failures::add);
-        String state = "is waiting for a cluster member to respond at " + String.join(" or ", failures);
+        Optional<JoinReply> reply = sendToAnyMember(ready, failures::add);
+        String status = "is waiting for a cluster member to respond at " + String.join(" or ", failures);
         if (reply.isPresent() && reply.get().hasWaiting()) {
             JoinReply.Waiting waiting = reply.get().getWaiting();
-            if (own.clusterId().isEmpty()) {
-                own.become(identity -> identity.in(waiting.getClusterId()));
+            if (localIdentity.clusterId().isEmpty()) {
+                localIdentity.update(identity -> identity.withClusterId(waiting.getClusterId()));
             }
-            learned.clear();
-            waiting.getMembersList().forEach(member -> learned.add(member.getAdminAddress()));
-            state = "is waiting to be added: " + waiting.getNextStep();
+            discoveredAddresses.clear();
+            waiting.getMembersList().forEach(member -> discoveredAddresses.add(member.getAdminAddress()));
+            status = "is waiting to be added: " + waiting.getNextStep();
         } else if (reply.isPresent()) {
-            state = "is being added and is catching up";
+            status = "is being added and is catching up";
         }
-        if (!state.equals(reported)) {
-            reported = state;
-            progress.accept("this node " + state);
+        if (!status.equals(lastStatus)) {
+            lastStatus = status;
+            progress.accept("this node " + status);
         }
     }
 
@@ -124,14 +124,14 @@ public final class JoinLoop {
      * Sends a join request to each known address in order, and returns the first usable response. {@code failures}
      * receives each failed address with the reason.
      */
-    private Optional<JoinReply> askAll(boolean ready, Consumer<String> failures)
+    private Optional<JoinReply> sendToAnyMember(boolean ready, Consumer<String> failures)
             throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(addresses);
-        learned.stream().filter(address -> !addresses.contains(address)).forEach(all::add);
-        for (String address : all) {
+        List<String> candidates = new ArrayList<>(addresses);
+        discoveredAddresses.stream().filter(address -> !addresses.contains(address)).forEach(candidates::add);
+        for (String address : candidates) {
             try {
                 JoinReply reply =
-                        client.join(address, request(ready), ASK_TIMEOUT).get();
+                        client.join(address, buildRequest(ready), REQUEST_TIMEOUT).get();
                 if (reply.hasRefused()) {
                     throw new IOException(
                             "this node cannot join the cluster at " + address + ": " + reply.getRefused());
@@ -142,22 +142,22 @@ public final class JoinLoop {
                 failures.accept(address + " (it has no known leader)");
             } catch (ExecutionException e) {
                 // This member is unreachable or has no leader, so try the next address.
-                failures.accept(address + " (" + CallFailure.explain(e) + ")");
+                failures.accept(address + " (" + CallFailure.describeWithHint(e) + ")");
             }
         }
         return Optional.empty();
     }
 
-    private JoinRequest request(boolean ready) {
-        DataDirectory.Identity identity = own.get();
+    private JoinRequest buildRequest(boolean ready) {
+        DataDirectory.Identity identity = localIdentity.get();
         return JoinRequest.newBuilder()
                 .setClusterId(identity.clusterId())
-                .setNode(self.toMessage())
+                .setNode(self.toProto())
                 .setIncarnation(identity.incarnation())
                 .setFormerly(identity.previousId().map(NodeId::toString).orElse(""))
-                .setVersion(software.version())
-                .setLogFormatMax(software.logFormatMax())
-                .setStoreFormatMax(software.storeFormatMax())
+                .setVersion(versionInfo.version())
+                .setLogFormatMax(versionInfo.logFormatMax())
+                .setStoreFormatMax(versionInfo.storeFormatMax())
                 .setReady(ready)
                 .build();
     }

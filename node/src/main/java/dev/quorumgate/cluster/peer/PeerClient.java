@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The gRPC client for requests to other nodes. Thread-safe. */
 public final class PeerClient implements PeerLink {
-    private static final Duration SIGN_OF_A_DEAD_LINK = Duration.ofSeconds(2);
+    private static final Duration DEAD_LINK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Supplier<String> clusterId;
     private final RpcChannels channels;
@@ -69,27 +69,27 @@ public final class PeerClient implements PeerLink {
 
     @Override
     public CompletableFuture<ProposeResult> propose(
-            Member member, Proposal proposal, boolean mayHandOn, Duration timeout) {
+            Member member, Proposal proposal, boolean mayForward, Duration timeout) {
         ProposeRequest request = ProposeRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setClientId(proposal.id().clientId())
                 .setCallId(proposal.id().callId())
                 .setEntry(UnsafeByteOperations.unsafeWrap(proposal.entry()))
-                .setMayHandOn(mayHandOn)
+                .setMayHandOn(mayForward)
                 .build();
         CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
-        call(
-                channels.forWrites(member.adminAddress()),
+        callUnary(
+                channels.writeChannelTo(member.adminAddress()),
                 PeerServiceGrpc.getProposeMethod(),
                 request,
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                 reply);
         CompletableFuture<ProposeResult> result =
-                reply.handle((response, failure) -> response == null ? failed(member, failure) : result(response));
+                reply.handle((response, failure) -> response == null ? toFailureResult(member, failure) : toProposeResult(response));
         Futures.whenDone(result, (response, failure) -> {
             // A canceled or failed batch must not be delivered later.
             if (reply.cancel(false) || reply.isCompletedExceptionally()) {
-                channels.dropWrites(member.adminAddress());
+                channels.abortWriteChannel(member.adminAddress());
             }
         });
         return result;
@@ -99,8 +99,8 @@ public final class PeerClient implements PeerLink {
     public CompletableFuture<ReadIndexResult> readIndex(Member leader, Duration timeout) {
         ReadIndexRequest request =
                 ReadIndexRequest.newBuilder().setClusterId(clusterId.get()).build();
-        return call(leader.adminAddress(), PeerServiceGrpc.getReadIndexMethod(), request, timeout)
-                .thenApply(PeerClient::result);
+        return callUnary(leader.adminAddress(), PeerServiceGrpc.getReadIndexMethod(), request, timeout)
+                .thenApply(PeerClient::toReadIndexResult);
     }
 
     @Override
@@ -109,7 +109,7 @@ public final class PeerClient implements PeerLink {
                 .setClusterId(clusterId.get())
                 .setPeerId(voter.id().toString())
                 .build();
-        return call(voter.adminAddress(), PeerServiceGrpc.getCurrentTermMethod(), request, timeout)
+        return callUnary(voter.adminAddress(), PeerServiceGrpc.getCurrentTermMethod(), request, timeout)
                 .thenApply(CurrentTermReply::getTerm);
     }
 
@@ -120,7 +120,7 @@ public final class PeerClient implements PeerLink {
 
     /** Asks a member to add this node. */
     CompletableFuture<JoinReply> join(String address, JoinRequest request, Duration timeout) {
-        return call(address, PeerServiceGrpc.getJoinMethod(), request, timeout);
+        return callUnary(address, PeerServiceGrpc.getJoinMethod(), request, timeout);
     }
 
     @Override
@@ -131,39 +131,39 @@ public final class PeerClient implements PeerLink {
                 .setConfigurationIndex(configurationIndex)
                 .setBy(by)
                 .build();
-        return call(removed.adminAddress(), PeerServiceGrpc.getTellRemovedMethod(), request, timeout)
+        return callUnary(removed.adminAddress(), PeerServiceGrpc.getTellRemovedMethod(), request, timeout)
                 .thenApply(reply -> null);
     }
 
     @Override
-    public CompletableFuture<IsMemberReply> isMember(Member asked, NodeId id, Duration timeout) {
+    public CompletableFuture<IsMemberReply> isMember(Member peer, NodeId id, Duration timeout) {
         IsMemberRequest request = IsMemberRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setPeerId(id.toString())
                 .build();
-        return call(asked.adminAddress(), PeerServiceGrpc.getIsMemberMethod(), request, timeout);
+        return callUnary(peer.adminAddress(), PeerServiceGrpc.getIsMemberMethod(), request, timeout);
     }
 
     @Override
     public CompletableFuture<Boolean> canConnect(String address, Duration timeout) {
-        String target = DnsCache.lastGood(address).stream()
+        String target = DnsCache.cachedAddresses(address).stream()
                 .findFirst()
-                .map(known -> known.getAddress().getHostAddress() + ":" + known.getPort())
+                .map(resolved -> resolved.getAddress().getHostAddress() + ":" + resolved.getPort())
                 .orElse(address);
-        return PortCheck.problem(target, timeout).thenApply(Optional::isEmpty);
+        return PortCheck.findConnectError(target, timeout).thenApply(Optional::isEmpty);
     }
 
     /** Sends a bootstrap handshake, which asks another initial member whether this node may start. */
-    CompletableFuture<GreetReply> greet(String address, GreetRequest request, Duration timeout) {
-        return call(address, PeerServiceGrpc.getGreetMethod(), request, timeout);
+    CompletableFuture<GreetReply> sendHandshake(String address, GreetRequest request, Duration timeout) {
+        return callUnary(address, PeerServiceGrpc.getGreetMethod(), request, timeout);
     }
 
     /**
      * Fetches a node's status report. The node responds once it has applied the given log index, or shortly before the
      * timeout.
      */
-    public CompletableFuture<NodeReport> report(Member asked, long appliedIndex, Duration timeout) {
-        return report(asked, ReportRequest.newBuilder().setAppliedIndex(appliedIndex), timeout);
+    public CompletableFuture<NodeReport> fetchReport(Member peer, long appliedIndex, Duration timeout) {
+        return fetchReport(peer, ReportRequest.newBuilder().setAppliedIndex(appliedIndex), timeout);
     }
 
     /**
@@ -172,28 +172,28 @@ public final class PeerClient implements PeerLink {
      * @param term this node's term as leader, or 0 if it is not the leader
      * @param leaderless this node's ID if it knows no leader, or empty otherwise
      */
-    public CompletableFuture<NodeReport> reportToLeader(
-            Member asked, boolean pushesRefused, long term, Optional<NodeId> leaderless, Duration timeout) {
+    public CompletableFuture<NodeReport> pollReport(
+            Member peer, boolean pushesRefused, long term, Optional<NodeId> leaderless, Duration timeout) {
         ReportRequest.Builder request = ReportRequest.newBuilder()
                 .setPushesRefused(pushesRefused)
                 .setLeaderTerm(term)
                 .setLeaderless(leaderless.map(NodeId::toString).orElse(""));
         // Without wait-for-ready, a call to a just-restarted node would fail immediately on the old connection.
         CompletableFuture<NodeReport> response =
-                report(asked, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
+                fetchReport(peer, request, CallOptions.DEFAULT.withWaitForReady(), timeout);
         // The host name may now resolve differently, even if another node responds at the old address.
         Futures.whenDone(
                 response,
-                (report, failure) -> Stream.of(asked.adminAddress(), asked.raftAddress())
+                (report, failure) -> Stream.of(peer.adminAddress(), peer.raftAddress())
                         .map(DnsCache::of)
-                        .filter(host -> failure != null || host.lastGood().isEmpty())
+                        .filter(host -> failure != null || host.cachedAddresses().isEmpty())
                         .forEach(DnsCache::refresh));
         return response;
     }
 
     /** Notifies a member of the reason why this node is exiting. */
     public CompletableFuture<NodeReport> sendExitReason(Member member, NodeId self, String reason, Duration timeout) {
-        return report(
+        return fetchReport(
                 member, ReportRequest.newBuilder().setExiting(self.toString()).setExitReason(reason), timeout);
     }
 
@@ -201,42 +201,42 @@ public final class PeerClient implements PeerLink {
      * Notifies a node whether its data matches the majority's, and returns the node's status report. The call outlives
      * the RPC that started the verification.
      */
-    public CompletableFuture<NodeReport> sendComparison(Member node, boolean isSame, long index, Duration timeout) {
+    public CompletableFuture<NodeReport> sendVerificationResult(Member node, boolean matchesMajority, long index, Duration timeout) {
         ReportRequest.Builder request =
-                ReportRequest.newBuilder().setHoldsTheSame(isSame).setComparedIndex(index);
-        return reportDetached(node, request, timeout);
+                ReportRequest.newBuilder().setHoldsTheSame(matchesMajority).setComparedIndex(index);
+        return fetchReportInRootContext(node, request, timeout);
     }
 
     /** Fetches a node's status report, including its refused pushes. The call outlives the caller's gRPC context. */
-    public CompletableFuture<NodeReport> reportWithRefusedPushes(Member node, Duration timeout) {
-        return reportDetached(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
+    public CompletableFuture<NodeReport> fetchReportWithRefusals(Member node, Duration timeout) {
+        return fetchReportInRootContext(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
     }
 
-    private CompletableFuture<NodeReport> reportDetached(Member node, ReportRequest.Builder request, Duration timeout) {
-        Context ofTheCall = Context.ROOT.attach();
+    private CompletableFuture<NodeReport> fetchReportInRootContext(Member node, ReportRequest.Builder request, Duration timeout) {
+        Context callerContext = Context.ROOT.attach();
         try {
-            return report(node, request, timeout);
+            return fetchReport(node, request, timeout);
         } finally {
-            Context.ROOT.detach(ofTheCall);
+            Context.ROOT.detach(callerContext);
         }
     }
 
-    private CompletableFuture<NodeReport> report(Member asked, ReportRequest.Builder request, Duration timeout) {
-        return report(asked, request, CallOptions.DEFAULT, timeout);
+    private CompletableFuture<NodeReport> fetchReport(Member peer, ReportRequest.Builder request, Duration timeout) {
+        return fetchReport(peer, request, CallOptions.DEFAULT, timeout);
     }
 
-    private CompletableFuture<NodeReport> report(
-            Member asked, ReportRequest.Builder request, CallOptions options, Duration timeout) {
-        request.setClusterId(clusterId.get()).setPeerId(asked.id().toString());
-        return call(asked.adminAddress(), PeerServiceGrpc.getReportMethod(), request.build(), options, timeout)
+    private CompletableFuture<NodeReport> fetchReport(
+            Member peer, ReportRequest.Builder request, CallOptions options, Duration timeout) {
+        request.setClusterId(clusterId.get()).setPeerId(peer.id().toString());
+        return callUnary(peer.adminAddress(), PeerServiceGrpc.getReportMethod(), request.build(), options, timeout)
                 .thenApply(NodeReport::new);
     }
 
     /** Asks the leader to append a barrier entry, and returns the entry's log index. */
-    public CompletableFuture<Long> mark(Member leader, Duration timeout) {
+    public CompletableFuture<Long> appendBarrier(Member leader, Duration timeout) {
         MarkRequest request =
                 MarkRequest.newBuilder().setClusterId(clusterId.get()).build();
-        return call(leader.adminAddress(), PeerServiceGrpc.getMarkMethod(), request, timeout)
+        return callUnary(leader.adminAddress(), PeerServiceGrpc.getMarkMethod(), request, timeout)
                 .thenApply(MarkReply::getIndex);
     }
 
@@ -244,39 +244,39 @@ public final class PeerClient implements PeerLink {
      * Streams the hashes of a node's groups as of a barrier entry. The iterator may block, and throws
      * {@link UncheckedIOException} on failure.
      */
-    public Iterator<GroupDigest> digests(Member asked, long index, Duration timeout) {
+    public Iterator<GroupDigest> fetchGroupDigests(Member peer, long index, Duration timeout) {
         DigestsRequest request = DigestsRequest.newBuilder()
                 .setClusterId(clusterId.get())
                 .setIndex(index)
                 .build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return DigestStream.receive(ClientCalls.blockingServerStreamingCall(
-                channels.to(asked.adminAddress()), PeerServiceGrpc.getDigestsMethod(), options, request));
+                channels.channelTo(peer.adminAddress()), PeerServiceGrpc.getDigestsMethod(), options, request));
     }
 
-    private <Q, A> CompletableFuture<A> call(
+    private <Q, A> CompletableFuture<A> callUnary(
             String address, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return call(address, method, request, CallOptions.DEFAULT, timeout);
+        return callUnary(address, method, request, CallOptions.DEFAULT, timeout);
     }
 
-    private <Q, A> CompletableFuture<A> call(
-            String address, MethodDescriptor<Q, A> method, Q request, CallOptions more, Duration timeout) {
+    private <Q, A> CompletableFuture<A> callUnary(
+            String address, MethodDescriptor<Q, A> method, Q request, CallOptions baseOptions, Duration timeout) {
         CompletableFuture<A> reply = new CompletableFuture<>();
-        CallOptions options = more.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        call(channels.to(address), method, request, options, reply);
+        CallOptions options = baseOptions.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        callUnary(channels.channelTo(address), method, request, options, reply);
         Futures.whenDone(reply, (response, failure) -> {
             // A short timeout may only indicate a slow network, where reconnecting would take even longer.
             if (failure != null
                     && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
-                    && timeout.compareTo(SIGN_OF_A_DEAD_LINK) >= 0) {
-                channels.reconnectSoon(address);
+                    && timeout.compareTo(DEAD_LINK_TIMEOUT) >= 0) {
+                channels.reconnectOnNextCall(address);
             }
         });
         return reply;
     }
 
     /** Starts a unary RPC that completes {@code reply}. Canceling the future cancels the RPC. */
-    private static <Q, A> void call(
+    private static <Q, A> void callUnary(
             Channel channel,
             MethodDescriptor<Q, A> method,
             Q request,
@@ -313,7 +313,7 @@ public final class PeerClient implements PeerLink {
      * Maps an RPC failure to a proposal result. If the connection was refused, the leader definitely does not have the
      * batch. After other network failures, the outcome is unknown.
      */
-    private static ProposeResult failed(Member member, @Nullable Throwable failure) {
+    private static ProposeResult toFailureResult(Member member, @Nullable Throwable failure) {
         Status status = failure == null ? Status.UNKNOWN : Status.fromThrowable(failure);
         String reason = member.name() + " did not respond: " + status.getCode()
                 + (status.getDescription() == null ? "" : " " + status.getDescription());
@@ -325,7 +325,7 @@ public final class PeerClient implements PeerLink {
                 : new ProposeResult.Unknown(reason);
     }
 
-    private static ProposeResult result(ProposeReply reply) {
+    private static ProposeResult toProposeResult(ProposeReply reply) {
         return switch (reply.getResultCase()) {
             case OUTCOMES -> new ProposeResult.Applied(reply.getOutcomes());
             case NOT_APPENDED -> new ProposeResult.NotAppended(reply.getNotAppended());
@@ -336,7 +336,7 @@ public final class PeerClient implements PeerLink {
         };
     }
 
-    private static ReadIndexResult result(ReadIndexReply reply) {
+    private static ReadIndexResult toReadIndexResult(ReadIndexReply reply) {
         return switch (reply.getResultCase()) {
             case INDEX -> new ReadIndexResult.Confirmed(reply.getIndex());
             case UNCONFIRMED ->

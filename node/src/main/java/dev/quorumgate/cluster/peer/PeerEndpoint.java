@@ -50,18 +50,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The gRPC service that handles requests from other nodes. */
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase implements Closeable {
-    private static final int PROPOSING_THREADS = 4;
+    private static final int PROPOSE_THREADS = 4;
     private static final long TIMEOUT_MILLIS_MAX = 60_000;
-    private static final long RESPONSE_MILLIS = 100;
-    private static final int DIGESTS_AT_A_TIME = 4;
+    private static final long RESPONSE_MARGIN_MILLIS = 100;
+    private static final int DIGEST_STREAMS_MAX = 4;
 
     private final Supplier<String> clusterId;
     private final BootstrapHandshake handshake;
     private final PeerRequests requests;
     private final ReportSource reports;
     private final PeerNotifications notifications;
-    private final ExecutorService proposing;
-    private final Semaphore digesting = new Semaphore(DIGESTS_AT_A_TIME);
+    private final ExecutorService proposeExecutor;
+    private final Semaphore digestPermits = new Semaphore(DIGEST_STREAMS_MAX);
 
     /**
      * Creates the service.
@@ -82,10 +82,10 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         this.requests = requests;
         this.reports = reports;
         this.notifications = notifications;
-        AtomicInteger number = new AtomicInteger();
+        AtomicInteger threadCount = new AtomicInteger();
         // Validating a large batch is slow, so it must not run on a network thread.
-        this.proposing = Executors.newFixedThreadPool(PROPOSING_THREADS, task -> {
-            Thread thread = new Thread(task, "peer-propose-" + number.incrementAndGet());
+        this.proposeExecutor = Executors.newFixedThreadPool(PROPOSE_THREADS, task -> {
+            Thread thread = new Thread(task, "peer-propose-" + threadCount.incrementAndGet());
             thread.setDaemon(true);
             return thread;
         });
@@ -93,53 +93,53 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
 
     @Override
     public void close() {
-        proposing.shutdown();
+        proposeExecutor.shutdown();
     }
 
     @Override
     public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
         try {
-            answer(observer, handshake.greet(request), null);
+            respond(observer, handshake.handleRequest(request), null);
         } catch (IOException e) {
-            answer(observer, null, e);
+            respond(observer, null, e);
         }
     }
 
     @Override
     public void propose(ProposeRequest request, StreamObserver<ProposeReply> observer) {
-        if (!isForeign(request.getClusterId(), observer)) {
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
             Proposal proposal = new Proposal(
                     new Proposal.Id(request.getClientId(), request.getCallId()),
                     request.getEntry().toByteArray());
             Context call = Context.current();
-            Duration timeout = timeout();
+            Duration timeout = remainingTimeout();
             CompletableFuture<ProposeResult> proposed = CompletableFuture.completedFuture(proposal)
                     .thenComposeAsync(
-                            each -> call.isCancelled()
+                            batch -> call.isCancelled()
                                     ? CompletableFuture.completedFuture(
                                             new ProposeResult.NotAppended("the caller canceled the request"))
-                                    : requests.propose(each, request.getMayHandOn() ? timeout : Duration.ZERO),
+                                    : requests.propose(batch, request.getMayHandOn() ? timeout : Duration.ZERO),
                             // canceling the call also cancels a forwarded batch
-                            Context.currentContextExecutor(proposing));
+                            Context.currentContextExecutor(proposeExecutor));
             Futures.whenDone(
-                    proposed, (result, failure) -> answer(observer, result == null ? null : reply(result), failure));
+                    proposed, (result, failure) -> respond(observer, result == null ? null : toProto(result), failure));
         }
     }
 
     @Override
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexReply> observer) {
-        if (!isForeign(request.getClusterId(), observer)) {
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
             Futures.whenDone(
                     requests.readIndex(),
-                    (result, failure) -> answer(observer, result == null ? null : reply(result), failure));
+                    (result, failure) -> respond(observer, result == null ? null : toProto(result), failure));
         }
     }
 
     @Override
     public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermReply> observer) {
-        if (isForThisMember(request.getClusterId(), request.getPeerId(), observer)) {
+        if (validateRecipient(request.getClusterId(), request.getPeerId(), observer)) {
             Optional<Long> term = requests.currentTerm();
-            answer(
+            respond(
                     observer,
                     term.map(each -> CurrentTermReply.newBuilder().setTerm(each).build())
                             .orElse(null),
@@ -149,25 +149,25 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinReply> observer) {
-        readable(() -> requests.join(request), observer)
-                .ifPresent(joined -> Futures.whenDone(joined, (reply, failure) -> answer(observer, reply, failure)));
+        parseOrReject(() -> requests.join(request), observer)
+                .ifPresent(joined -> Futures.whenDone(joined, (reply, failure) -> respond(observer, reply, failure)));
     }
 
     @Override
     public void tellRemoved(TellRemovedRequest request, StreamObserver<TellRemovedReply> observer) {
-        if (!isForeign(request.getClusterId(), observer)) {
-            readable(() -> NodeId.of(request.getPeerId()), observer).ifPresent(id -> {
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
+            parseOrReject(() -> NodeId.of(request.getPeerId()), observer).ifPresent(id -> {
                 requests.notifyRemoved(id, request.getConfigurationIndex(), request.getBy());
-                answer(observer, TellRemovedReply.getDefaultInstance(), null);
+                respond(observer, TellRemovedReply.getDefaultInstance(), null);
             });
         }
     }
 
     @Override
     public void isMember(IsMemberRequest request, StreamObserver<IsMemberReply> observer) {
-        if (!isForeign(request.getClusterId(), observer)) {
-            readable(() -> NodeId.of(request.getPeerId()), observer)
-                    .ifPresent(id -> answer(
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
+            parseOrReject(() -> NodeId.of(request.getPeerId()), observer)
+                    .ifPresent(id -> respond(
                             observer,
                             requests.isMember(id).orElse(null),
                             new IllegalStateException("this node has no committed configuration")));
@@ -176,32 +176,32 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
 
     @Override
     public void report(ReportRequest request, StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer) {
-        if (isForThisMember(request.getClusterId(), request.getPeerId(), observer)) {
+        if (validateRecipient(request.getClusterId(), request.getPeerId(), observer)) {
             if (request.getLeaderTerm() > 0) {
-                notifications.pushesRefused(request.getPushesRefused(), request.getLeaderTerm());
+                notifications.onPushAdmissionDecision(request.getPushesRefused(), request.getLeaderTerm());
             }
             if (!request.getLeaderless().isEmpty()) {
-                readable(() -> NodeId.of(request.getLeaderless()), observer).ifPresent(notifications::leaderless);
+                parseOrReject(() -> NodeId.of(request.getLeaderless()), observer).ifPresent(notifications::onLeaderlessMember);
             }
             if (!request.getExiting().isEmpty()) {
-                readable(() -> NodeId.of(request.getExiting()), observer)
-                        .ifPresent(member -> notifications.exits(member, request.getExitReason()));
+                parseOrReject(() -> NodeId.of(request.getExiting()), observer)
+                        .ifPresent(member -> notifications.onMemberExiting(member, request.getExitReason()));
             }
             if (request.hasHoldsTheSame()) {
-                notifications.compared(request.getHoldsTheSame(), request.getComparedIndex());
+                notifications.onVerificationResult(request.getHoldsTheSame(), request.getComparedIndex());
             }
             Futures.whenDone(
-                    reports.at(request.getAppliedIndex(), request.getWithRefusedPushes(), timeout()),
-                    (report, failure) -> answer(observer, report == null ? null : report.message(), failure));
+                    reports.reportWhenApplied(request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),
+                    (report, failure) -> respond(observer, report == null ? null : report.message(), failure));
         }
     }
 
     @Override
     public void mark(MarkRequest request, StreamObserver<MarkReply> observer) {
-        if (!isForeign(request.getClusterId(), observer)) {
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
             Futures.whenDone(
-                    CompletableFuture.completedFuture(request).thenComposeAsync(any -> requests.mark(), proposing),
-                    (index, failure) -> answer(
+                    CompletableFuture.completedFuture(request).thenComposeAsync(ignored -> requests.appendBarrier(), proposeExecutor),
+                    (index, failure) -> respond(
                             observer,
                             index == null
                                     ? null
@@ -212,17 +212,17 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
 
     @Override
     public void digests(DigestsRequest request, StreamObserver<DigestsReply> observer) {
-        if (isForeign(request.getClusterId(), observer)) {
+        if (rejectIfOtherCluster(request.getClusterId(), observer)) {
             return;
         }
-        Optional<Iterator<GroupDigest>> digests = requests.digests(request.getIndex());
+        Optional<Iterator<GroupDigest>> digests = requests.groupDigests(request.getIndex());
         if (digests.isEmpty()) {
             observer.onError(Status.FAILED_PRECONDITION
                     .withDescription("this node has not retained its state at log index " + request.getIndex())
                     .asRuntimeException());
             return;
         }
-        if (!digesting.tryAcquire()) {
+        if (!digestPermits.tryAcquire()) {
             observer.onError(Status.RESOURCE_EXHAUSTED
                     .withDescription("other consistency checks are already running on this node; try again")
                     .asRuntimeException());
@@ -240,26 +240,26 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         try {
             DigestStream.send(digests, out);
         } finally {
-            digesting.release();
+            digestPermits.release();
         }
     }
 
     /** Returns the time until the current RPC's deadline, less a margin for sending the response. */
-    private static Duration timeout() {
+    private static Duration remainingTimeout() {
         Deadline deadline = Context.current().getDeadline();
-        long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MILLIS;
+        long millis = deadline == null ? 0 : deadline.timeRemaining(TimeUnit.MILLISECONDS) - RESPONSE_MARGIN_MILLIS;
         return Duration.ofMillis(Math.max(0, Math.min(millis, TIMEOUT_MILLIS_MAX)));
     }
 
-    private boolean isForeign(String callersCluster, StreamObserver<?> observer) {
-        if (callersCluster.equals(clusterId.get())) {
+    private boolean rejectIfOtherCluster(String callerClusterId, StreamObserver<?> observer) {
+        if (callerClusterId.equals(clusterId.get())) {
             return false;
         }
         observer.onError(Status.FAILED_PRECONDITION
                 .withDescription(
                         clusterId.get().isEmpty()
                                 ? "this node is still waiting to bootstrap"
-                                : "this node belongs to cluster " + clusterId.get() + ", not " + callersCluster
+                                : "this node belongs to cluster " + clusterId.get() + ", not " + callerClusterId
                                         + ", or is still waiting to bootstrap")
                 .asRuntimeException());
         return true;
@@ -269,9 +269,9 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
      * Returns the result of parsing a request. If the request is invalid, fails the RPC with the reason and returns
      * empty.
      */
-    private static <T> Optional<T> readable(Supplier<T> reading, StreamObserver<?> observer) {
+    private static <T> Optional<T> parseOrReject(Supplier<T> parser, StreamObserver<?> observer) {
         try {
-            return Optional.of(reading.get());
+            return Optional.of(parser.get());
         } catch (IllegalArgumentException e) {
             observer.onError(
                     Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
@@ -279,29 +279,29 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         }
     }
 
-    private boolean isForThisMember(String callersCluster, String meant, StreamObserver<?> observer) {
-        if (isForeign(callersCluster, observer)) {
-            notifications.askedByAnotherCluster(callersCluster, meant);
+    private boolean validateRecipient(String callerClusterId, String recipientId, StreamObserver<?> observer) {
+        if (rejectIfOtherCluster(callerClusterId, observer)) {
+            notifications.onForeignClusterRequest(callerClusterId, recipientId);
             return false;
         }
-        return !isForAnother(meant, observer);
+        return !rejectIfOtherRecipient(recipientId, observer);
     }
 
     /**
      * Fails the RPC and returns true if it is addressed to another member. An empty node at a lost member's address
      * must not be mistaken for that member.
      */
-    private boolean isForAnother(String meant, StreamObserver<?> observer) {
-        if (meant.isEmpty() || meant.equals(requests.id().toString())) {
+    private boolean rejectIfOtherRecipient(String recipientId, StreamObserver<?> observer) {
+        if (recipientId.isEmpty() || recipientId.equals(requests.id().toString())) {
             return false;
         }
         observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("this is member " + requests.id() + ", not " + meant)
+                .withDescription("this is member " + requests.id() + ", not " + recipientId)
                 .asRuntimeException());
         return true;
     }
 
-    private static <T> void answer(StreamObserver<T> observer, @Nullable T reply, @Nullable Throwable failure) {
+    private static <T> void respond(StreamObserver<T> observer, @Nullable T reply, @Nullable Throwable failure) {
         if (reply == null) {
             observer.onError(
                     Status.UNAVAILABLE.withDescription(String.valueOf(failure)).asRuntimeException());
@@ -311,7 +311,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         }
     }
 
-    private static ProposeReply reply(ProposeResult result) {
+    private static ProposeReply toProto(ProposeResult result) {
         ProposeReply.Builder reply = ProposeReply.newBuilder();
         if (result instanceof ProposeResult.Applied applied) {
             reply.setOutcomes(applied.outcomes());
@@ -327,14 +327,14 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         return reply.build();
     }
 
-    private static ReadIndexReply reply(ReadIndexResult result) {
+    private static ReadIndexReply toProto(ReadIndexResult result) {
         ReadIndexReply.Builder reply = ReadIndexReply.newBuilder();
         if (result instanceof ReadIndexResult.Confirmed confirmed) {
             reply.setIndex(confirmed.index());
         } else if (result instanceof ReadIndexResult.Unconfirmed unconfirmed) {
             reply.setUnconfirmed(Unconfirmed.newBuilder()
                     .setReason(unconfirmed.reason())
-                    .addAllSilentMembers(unconfirmed.silentMembers()));
+                    .addAllSilentMembers(unconfirmed.unreachableMembers()));
         }
         return reply.build();
     }

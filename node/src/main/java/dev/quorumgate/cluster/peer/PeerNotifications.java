@@ -5,20 +5,20 @@ import dev.quorumgate.storage.directory.NodeId;
 /** Receives the notifications that other nodes attach to their status report requests. Thread-safe. */
 public interface PeerNotifications {
     /** Called when the leader of {@code term} announces whether it rejects pushes for lack of space. */
-    void pushesRefused(boolean refused, long term);
+    void onPushAdmissionDecision(boolean refused, long term);
 
     /**
      * Called when a replica verification has determined whether this node's data matches the majority's at the given
      * log index.
      */
-    void compared(boolean isSame, long index);
+    void onVerificationResult(boolean matchesMajority, long index);
 
     /** Called when a member is about to exit because of a fault. */
-    void exits(NodeId member, String reason);
+    void onMemberExiting(NodeId member, String reason);
 
     /** Called when a member that knows no leader polls this node. */
-    void leaderless(NodeId id);
+    void onLeaderlessMember(NodeId id);
 
     /** Called when a member of another cluster sends a request for {@code peerId} to this node's address. */
-    void askedByAnotherCluster(String clusterId, String peerId);
+    void onForeignClusterRequest(String clusterId, String peerId);
 }

@@ -31,16 +31,16 @@ final class RejoinCheck {
      * The time to wait for the first handshake response. A powered-off machine does not refuse connections, so it takes
      * the full timeout unless another member responds.
      */
-    static final Duration FIRST_RESPONSE = Duration.ofSeconds(3);
+    static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration FURTHER_RESPONSES = Duration.ofMillis(300);
+    private static final Duration OTHER_RESPONSES_TIMEOUT = Duration.ofMillis(300);
 
     private final DataDirectory.Identity self;
-    private final Function<Member, CompletableFuture<GreetReply>> greeting;
+    private final Function<Member, CompletableFuture<GreetReply>> sendHandshake;
 
-    RejoinCheck(DataDirectory.Identity self, Function<Member, CompletableFuture<GreetReply>> greeting) {
+    RejoinCheck(DataDirectory.Identity self, Function<Member, CompletableFuture<GreetReply>> sendHandshake) {
         this.self = self;
-        this.greeting = greeting;
+        this.sendHandshake = sendHandshake;
     }
 
     /**
@@ -49,33 +49,33 @@ final class RejoinCheck {
      * @throws IOException if the data directory does not belong to their cluster
      */
     void run(List<Member> others) throws IOException, InterruptedException {
-        Map<Member, CompletableFuture<GreetReply>> asked = new LinkedHashMap<>();
-        others.forEach(member -> asked.put(member, greeting.apply(member)));
-        awaitAnswers(List.copyOf(asked.values()));
-        for (Map.Entry<Member, CompletableFuture<GreetReply>> each : asked.entrySet()) {
-            Optional<GreetReply> response = answerOf(each.getValue());
+        Map<Member, CompletableFuture<GreetReply>> pending = new LinkedHashMap<>();
+        others.forEach(member -> pending.put(member, sendHandshake.apply(member)));
+        awaitResponses(List.copyOf(pending.values()));
+        for (Map.Entry<Member, CompletableFuture<GreetReply>> entry : pending.entrySet()) {
+            Optional<GreetReply> response = responseIfReceived(entry.getValue());
             if (response.isPresent()) {
-                refuseIfContradicted(each.getKey(), response.get());
+                requireMatchingIdentity(entry.getKey(), response.get());
             }
         }
     }
 
-    private static void awaitAnswers(List<CompletableFuture<GreetReply>> asked) throws InterruptedException {
-        CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
-        CompletableFuture<Boolean> first = new CompletableFuture<>();
-        for (CompletableFuture<GreetReply> each : asked) {
-            Futures.whenDone(each, (response, failure) -> {
+    private static void awaitResponses(List<CompletableFuture<GreetReply>> pending) throws InterruptedException {
+        CompletableFuture<Void> allDone = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Boolean> firstResponse = new CompletableFuture<>();
+        for (CompletableFuture<GreetReply> future : pending) {
+            Futures.whenDone(future, (response, failure) -> {
                 if (response != null) {
-                    first.complete(true);
+                    firstResponse.complete(true);
                 }
             });
         }
-        Futures.whenDone(all, (done, failure) -> first.complete(false));
-        await(first, FIRST_RESPONSE);
-        await(all, FURTHER_RESPONSES);
+        Futures.whenDone(allDone, (ignored, failure) -> firstResponse.complete(false));
+        awaitQuietly(firstResponse, FIRST_RESPONSE_TIMEOUT);
+        awaitQuietly(allDone, OTHER_RESPONSES_TIMEOUT);
     }
 
-    private static void await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
+    private static void awaitQuietly(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
         try {
             future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -83,8 +83,8 @@ final class RejoinCheck {
         }
     }
 
-    private static Optional<GreetReply> answerOf(CompletableFuture<GreetReply> asked) {
-        return asked.isDone() && !asked.isCompletedExceptionally() ? Optional.of(asked.join()) : Optional.empty();
+    private static Optional<GreetReply> responseIfReceived(CompletableFuture<GreetReply> pending) {
+        return pending.isDone() && !pending.isCompletedExceptionally() ? Optional.of(pending.join()) : Optional.empty();
     }
 
     /**
@@ -92,30 +92,30 @@ final class RejoinCheck {
      *
      * @throws IOException if this data directory does not belong to the member's cluster
      */
-    void refuseIfContradicted(Member other, GreetReply response) throws IOException {
+    void requireMatchingIdentity(Member other, GreetReply response) throws IOException {
         boolean isConfirmed = response.getStage() == GreetReply.Stage.CONFIRMED;
         // An older version reports no cluster ID, and uses the handshake ID as its cluster ID.
-        String cluster = response.getClusterId().isEmpty() ? self.greetingId() : response.getClusterId();
+        String cluster = response.getClusterId().isEmpty() ? self.handshakeId() : response.getClusterId();
         boolean isSameId = cluster.equals(self.clusterId());
         boolean knowsAnotherDirectory = response.getVerdict() == GreetReply.Verdict.OTHER_INCARNATION
                 && !response.getIncarnation().isEmpty();
         if (knowsAnotherDirectory && (isSameId || isConfirmed)) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " knows member '" + self.node()
                     + "' by a different data directory (" + response.getIncarnation() + ") than this one ("
-                    + self.incarnation() + "), which " + remedy(other));
+                    + self.incarnation() + "), which " + formatRemedy(other));
         }
-        boolean isOfTheSameMembers = response.getInitialMembers().equals(self.initialMembers());
-        if (isConfirmed && !isSameId && isOfTheSameMembers) {
+        boolean hasSameMembers = response.getInitialMembers().equals(self.initialMembers());
+        if (isConfirmed && !isSameId && hasSameMembers) {
             throw new IOException("'" + other.name() + "' at " + other.adminAddress() + " belongs to cluster " + cluster
                     + ", and this data directory to cluster " + self.clusterId() + " with the same members: it "
-                    + remedy(other));
+                    + formatRemedy(other));
         }
     }
 
-    private String remedy(Member other) {
+    private String formatRemedy(Member other) {
         return "was probably copied or restored from an earlier cluster. Put back the data directory that '"
                 + self.node() + "' last used, or replace the member: "
-                + RejoinInstructions.steps(self.node(), other.adminAddress()) + ". If it is '" + other.name()
+                + RejoinInstructions.format(self.node(), other.adminAddress()) + ". If it is '" + other.name()
                 + "' that has the wrong data directory, stop that node first";
     }
 }

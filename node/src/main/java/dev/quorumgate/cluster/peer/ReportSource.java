@@ -11,5 +11,5 @@ public interface ReportSource {
      * Returns the status report once the given log index is applied or the timeout elapses. Any thread may complete the
      * future.
      */
-    CompletableFuture<NodeReport> at(long appliedIndex, boolean withRefusedPushes, Duration timeout);
+    CompletableFuture<NodeReport> reportWhenApplied(long appliedIndex, boolean withRefusedPushes, Duration timeout);
 }

@@ -14,7 +14,7 @@ final class GroupDigests implements Iterator<GroupDigest> {
     private final StateView view;
     private final Iterator<Leaf<GroupingKey, Group>> leaves;
     private @Nullable Leaf<GroupingKey, Group> leaf;
-    private int next;
+    private int nextIndex;
 
     GroupDigests(StateView view) {
         this.view = view;
@@ -23,11 +23,11 @@ final class GroupDigests implements Iterator<GroupDigest> {
 
     @Override
     public boolean hasNext() {
-        while ((leaf == null || next == leaf.size()) && leaves.hasNext()) {
+        while ((leaf == null || nextIndex == leaf.size()) && leaves.hasNext()) {
             leaf = leaves.next();
-            next = 0;
+            nextIndex = 0;
         }
-        return leaf != null && next < leaf.size();
+        return leaf != null && nextIndex < leaf.size();
     }
 
     @Override
@@ -35,7 +35,7 @@ final class GroupDigests implements Iterator<GroupDigest> {
         if (!hasNext() || leaf == null) {
             throw new NoSuchElementException();
         }
-        GroupingKey key = leaf.key(next++);
-        return new GroupDigest(key.encoded(), view.digest(key));
+        GroupingKey key = leaf.key(nextIndex++);
+        return new GroupDigest(key.encoded(), view.groupDigest(key));
     }
 }

@@ -8,7 +8,7 @@ import dev.quorumgate.cluster.raft.members.LeadershipTransfer;
 import dev.quorumgate.cluster.raft.members.RatisMembership;
 import dev.quorumgate.cluster.raft.members.RemovalDetector;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotScheduler;
 import dev.quorumgate.cluster.raft.workaround.StalledAppenderMonitor;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
 final class Housekeeping implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Housekeeping.class);
 
-    private static final int ROUNDS_OUTSIDE_MAX = 30;
+    private static final int STARTING_ROUNDS_MAX = 30;
 
     /**
      * The number of housekeeping rounds between store updates. Only a group's latest state in this interval is written.
@@ -35,25 +35,25 @@ final class Housekeeping implements AutoCloseable {
 
     private final RatisDivision division;
     private final GroupStateMachine stateMachine;
-    private final SnapshotRequests snapshots;
+    private final SnapshotScheduler snapshots;
     private final RaftSettings settings;
     private final RemovalDetector removal;
     private final RatisMembership membership;
     private final LeadershipTransfer leadership;
-    private final StalledAppenderMonitor senders;
-    private final UnreachableMemberLogger silentMembers;
+    private final StalledAppenderMonitor appenderMonitor;
+    private final UnreachableMemberLogger unreachableLogger;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("raft-housekeeping");
 
     private long rounds;
-    private int roundsOutside;
-    private Optional<RaftStatus> logged = Optional.empty();
+    private int startingRounds;
+    private Optional<RaftStatus> lastLoggedStatus = Optional.empty();
     /** The time at which this node lost its leader, or null while a leader is known. */
     private volatile @Nullable SuspendAwareInstant leaderlessSince;
 
     Housekeeping(
             RatisDivision division,
             GroupStateMachine stateMachine,
-            SnapshotRequests snapshots,
+            SnapshotScheduler snapshots,
             RaftSettings settings,
             RemovalDetector removal,
             RatisMembership membership,
@@ -65,13 +65,13 @@ final class Housekeeping implements AutoCloseable {
         this.removal = removal;
         this.membership = membership;
         this.leadership = leadership;
-        this.senders = new StalledAppenderMonitor(division);
-        this.silentMembers = new UnreachableMemberLogger(settings.electionTimeout());
-        thread.every(1000, this::round);
+        this.appenderMonitor = new StalledAppenderMonitor(division);
+        this.unreachableLogger = new UnreachableMemberLogger(settings.electionTimeout());
+        thread.schedulePeriodically(1000, this::runOnce);
     }
 
     /** Returns the time since this node lost its leader, accurate to one second, or zero if a leader is known. */
-    Duration leaderless() {
+    Duration timeWithoutLeader() {
         SuspendAwareInstant since = leaderlessSince;
         return since == null ? Duration.ZERO : since.until(SuspendAwareInstant.now());
     }
@@ -81,15 +81,15 @@ final class Housekeeping implements AutoCloseable {
         thread.close();
     }
 
-    private void round() {
-        if (isWaiting()) {
+    private void runOnce() {
+        if (isWaitingToJoin()) {
             return;
         }
         if (division.isStarting()) {
-            checkWhyItWaits();
+            checkStalledStartup();
             return;
         }
-        roundsOutside = 0;
+        startingRounds = 0;
         if (!division.isRunning()) {
             if (!stateMachine.isClosing()) { // the last round may overlap a clean shutdown
                 removal.report(
@@ -98,22 +98,22 @@ final class Housekeeping implements AutoCloseable {
             }
             return;
         }
-        logChanges();
-        silentMembers.check(division.followers());
-        boolean isChanging = membership.isUnderWay();
-        if (senders.needsNewLeader(isChanging, membership.beingAdded())) {
-            leadership.beginNewTerm(isChanging);
+        logRoleOrLeaderChange();
+        unreachableLogger.logChanges(division.followers());
+        boolean isChanging = membership.isChangeInProgress();
+        if (appenderMonitor.needsNewLeader(isChanging, membership.memberBeingAdded())) {
+            leadership.startNewTerm(isChanging);
         }
-        removal.check();
-        snapshots.maintain();
+        removal.checkForRemoval();
+        snapshots.runMaintenance();
         if (++rounds % ROUNDS_PER_WRITE == 0) {
             stateMachine.snapshotWriter().updateStore();
         }
-        stateMachine.marked().forgetOld();
-        stateMachine.forgetBrokenTransfers();
+        stateMachine.barrierView().clearIfExpired();
+        stateMachine.deletePartialSnapshots();
     }
 
-    private boolean isWaiting() {
+    private boolean isWaitingToJoin() {
         return division.isStarting()
                 ? settings.joinState() != RaftSettings.JoinState.MEMBER
                 : division.isRunning() && division.members().index() < 0;
@@ -124,38 +124,38 @@ final class Housekeeping implements AutoCloseable {
      * if the log ends with the member's removal, and waits for a new leader if the log ends with its incomplete
      * promotion.
      */
-    private void checkWhyItWaits() {
-        removal.check();
-        roundsOutside++;
-        if (roundsOutside > ROUNDS_OUTSIDE_MAX) {
+    private void checkStalledStartup() {
+        removal.checkForRemoval();
+        startingRounds++;
+        if (startingRounds > STARTING_ROUNDS_MAX) {
             removal.report(
                     NodeFaults.Fault.RAFT_STOPPED,
                     "the membership changed while this node was offline, and it could not determine the new membership; start it again");
         }
     }
 
-    private void logChanges() {
-        RaftStatus now = division.status(stateMachine.applied().get());
-        if (now.leader().isPresent()) {
+    private void logRoleOrLeaderChange() {
+        RaftStatus status = division.status(stateMachine.appliedIndex().get());
+        if (status.leader().isPresent()) {
             leaderlessSince = null;
         } else if (leaderlessSince == null) {
             leaderlessSince = SuspendAwareInstant.now();
         }
-        boolean changed = logged.map(before ->
-                        before.role() != now.role() || !before.leader().equals(now.leader()))
+        boolean changed = lastLoggedStatus.map(previous ->
+                        previous.role() != status.role() || !previous.leader().equals(status.leader()))
                 .orElse(true);
         if (changed) {
-            boolean isLed = now.leader().isPresent();
-            logger.atLevel(isLed ? Level.INFO : Level.WARN)
-                    .addKeyValue("role", now.role())
-                    .addKeyValue("leader", now.leader().orElse("none"))
-                    .addKeyValue("term", now.term())
-                    .addKeyValue("applied_index", now.appliedIndex())
+            boolean hasLeader = status.leader().isPresent();
+            logger.atLevel(hasLeader ? Level.INFO : Level.WARN)
+                    .addKeyValue("role", status.role())
+                    .addKeyValue("leader", status.leader().orElse("none"))
+                    .addKeyValue("term", status.term())
+                    .addKeyValue("applied_index", status.appliedIndex())
                     .log(
-                            isLed
+                            hasLeader
                                     ? "leader or role changed"
                                     : "there is no leader: pushes are held, then rejected, until quorum is restored");
-            logged = Optional.of(now);
+            lastLoggedStatus = Optional.of(status);
         }
     }
 }

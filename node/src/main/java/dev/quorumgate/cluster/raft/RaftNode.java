@@ -67,22 +67,22 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     private final Clock clock;
     private final NodeFaults faults;
     private final WriteAdmission admission;
-    private final Consumer<StateView> afterUnloading;
-    private final Supplier<String> whyNotStarted;
+    private final Consumer<StateView> onViewUnloaded;
+    private final Supplier<String> notStartedReason;
     private final ForeignMembership foreignMembership;
-    private final ProposalForwarder leaderPath;
+    private final ProposalForwarder forwarder;
     private final Batcher batcher;
     private final CompletableFuture<RunningRaft> started = new CompletableFuture<>();
-    private volatile FencingState participation = FencingState.FULL;
+    private volatile FencingState fencingState = FencingState.HEALTHY;
 
     /**
      * Creates the node without starting Raft.
      *
      * @param clock the source of log entry timestamps while this node is the leader
      * @param admission the write limits that this node enforces as leader
-     * @param afterUnloading releases readers' references to the old state view before a snapshot from the leader is
+     * @param onViewUnloaded releases readers' references to the old state view before a snapshot from the leader is
      *     loaded
-     * @param whyNotStarted supplies the error message for requests that fail because Raft has not started in time
+     * @param notStartedReason supplies the error message for requests that fail because Raft has not started in time
      */
     public RaftNode(
             RaftSettings settings,
@@ -90,26 +90,26 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<StateView> afterUnloading,
-            Supplier<String> whyNotStarted) {
+            Consumer<StateView> onViewUnloaded,
+            Supplier<String> notStartedReason) {
         this.settings = settings;
         this.link = link;
         this.clock = clock;
         this.faults = faults;
         this.admission = admission;
-        this.afterUnloading = afterUnloading;
-        this.whyNotStarted = whyNotStarted;
+        this.onViewUnloaded = onViewUnloaded;
+        this.notStartedReason = notStartedReason;
         this.foreignMembership = new ForeignMembership(
                 settings.self(),
-                () -> settings.beganEmpty() && configuration().all().size() <= 1,
+                () -> settings.bootstrappedEmpty() && configuration().allMembers().size() <= 1,
                 System::nanoTime);
-        this.leaderPath = new ProposalForwarder(link, whyNotStarted, this::latest, this::participation);
+        this.forwarder = new ProposalForwarder(link, notStartedReason, this::latestView, this::fencingState);
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),
                 SuspendAwareInstant::now,
-                () -> foreignMembership.refusal().or(() -> participation().refusesPushesBecause()),
-                leaderPath);
+                () -> foreignMembership.rejectionReason().or(() -> fencingState().pushRejectionReason()),
+                forwarder);
     }
 
     /**
@@ -119,32 +119,32 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      */
     public void start(UUID clusterId) throws IOException {
         RunningRaft raft = RunningRaft.start(
-                clusterId, settings, link, clock, faults, admission, afterUnloading, this::participation);
-        leaderPath.open(raft.division, raft.appender, raft.housekeeping::leaderless);
+                clusterId, settings, link, clock, faults, admission, onViewUnloaded, this::fencingState);
+        forwarder.start(raft.division, raft.appender, raft.housekeeping::timeWithoutLeader);
         started.complete(raft);
     }
 
-    private Optional<RunningRaft> running() {
+    private Optional<RunningRaft> raftIfStarted() {
         return Optional.ofNullable(started.getNow(null));
     }
 
     /** Applies {@code call} if Raft has started. Otherwise, fails with the exception that {@code failure} creates. */
-    private <T> CompletableFuture<T> ifRunning(
+    private <T> CompletableFuture<T> callIfStarted(
             Function<RunningRaft, CompletableFuture<T>> call, Function<String, Exception> failure) {
-        return running().map(call).orElseGet(() -> CompletableFuture.failedFuture(failure.apply(whyNotStarted.get())));
+        return raftIfStarted().map(call).orElseGet(() -> CompletableFuture.failedFuture(failure.apply(notStartedReason.get())));
     }
 
     /**
      * Returns a future that completes when Raft has started, or fails after the timeout with the exception that
      * {@code failure} creates.
      */
-    private CompletableFuture<RunningRaft> whenRunning(Duration timeout, Function<String, Exception> failure) {
+    private CompletableFuture<RunningRaft> awaitStarted(Duration timeout, Function<String, Exception> failure) {
         return started.isDone()
                 ? started
                 : started.copy()
                         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionallyCompose(cause -> CompletableFuture.failedFuture(
-                                cause instanceof TimeoutException ? failure.apply(whyNotStarted.get()) : cause));
+                                cause instanceof TimeoutException ? failure.apply(notStartedReason.get()) : cause));
     }
 
     /**
@@ -160,59 +160,59 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     }
 
     @Override
-    public CompletableFuture<StateView> linearizable() {
-        Optional<String> aside = participation().asideBecause();
-        if (aside.isPresent()) {
-            return CompletableFuture.failedFuture(new ReadUnavailableException(aside.get()));
+    public CompletableFuture<StateView> readLinearizable() {
+        Optional<String> fencingReason = fencingState().fencingReason();
+        if (fencingReason.isPresent()) {
+            return CompletableFuture.failedFuture(new ReadUnavailableException(fencingReason.get()));
         }
-        return whenRunning(settings.scrapeTimeout(), ReadUnavailableException::new)
-                .thenCompose(raft -> raft.barrier.linearizable());
+        return awaitStarted(settings.scrapeTimeout(), ReadUnavailableException::new)
+                .thenCompose(raft -> raft.readBarrier.readLinearizable());
     }
 
     @Override
-    public Optional<Duration> sinceConfirmed() {
-        return running().flatMap(raft -> raft.barrier.sinceConfirmed());
+    public Optional<Duration> timeSinceConfirmedRead() {
+        return raftIfStarted().flatMap(raft -> raft.readBarrier.timeSinceConfirmedRead());
     }
 
     @Override
-    public StateView latest() {
-        return running().map(raft -> raft.barrier.latest()).orElse(StateView.EMPTY);
+    public StateView latestView() {
+        return raftIfStarted().map(raft -> raft.readBarrier.latestView()).orElse(StateView.EMPTY);
     }
 
     /** Returns this node's Raft state, or empty before Raft has started. */
     public Optional<RaftStatus> status() {
-        return running()
-                .map(raft -> raft.division.status(raft.stateMachine.applied().get()));
+        return raftIfStarted()
+                .map(raft -> raft.division.status(raft.stateMachine.appliedIndex().get()));
     }
 
     /** Returns the Raft statistics for metrics, or empty before Raft has started. */
     public Optional<ReplicationStatistics> statistics() {
-        return running().map(raft -> raft.statistics(participation().diskWait()));
+        return raftIfStarted().map(raft -> raft.statistics(fencingState().diskWait()));
     }
 
     /** Returns the progress in writing and applying the log, or empty if Raft is not running. */
     public Optional<RaftProgress> progress() {
-        return running().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
+        return raftIfStarted().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
     }
 
     /**
      * Runs the blocking {@link dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck}, and returns a description
      * of any snapshot corruption.
      */
-    public Optional<String> findSnapshotDamage() {
-        return running().flatMap(raft -> raft.outgoingSnapshot.findDamage());
+    public Optional<String> findSnapshotCorruption() {
+        return raftIfStarted().flatMap(raft -> raft.outgoingSnapshot.findCorruption());
     }
 
     public RaftSettings settings() {
         return settings;
     }
 
-    public FencingState participation() {
-        return participation;
+    public FencingState fencingState() {
+        return fencingState;
     }
 
-    public void setParticipation(FencingState now) {
-        participation = now;
+    public void setFencingState(FencingState state) {
+        fencingState = state;
     }
 
     @Override
@@ -222,83 +222,83 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
 
     /** Returns the leader known to this node, which may be the node itself. */
     public Optional<Member> leader() {
-        return running().flatMap(raft -> raft.division.leaderIfRunning());
+        return raftIfStarted().flatMap(raft -> raft.division.leaderIfRunning());
     }
 
     /**
      * Returns the leader once a quorum has confirmed its leadership. Fails with {@link NoQuorumException}, or with
      * {@link NodeException} on a joining node that knows no leader.
      */
-    public CompletableFuture<Member> confirmedLeader(Duration maxWait) {
+    public CompletableFuture<Member> findConfirmedLeader(Duration maxWait) {
         if (isJoining() && leader().isEmpty()) {
             // A joining node without a leader does not indicate a loss of quorum.
             return CompletableFuture.failedFuture(new NodeException(
                     "this node is waiting to be added to a cluster and has no known leader; ask a member"));
         }
-        long begun = System.nanoTime();
-        return whenRunning(maxWait, reason -> new NoQuorumException(reason, 0, List.of()))
-                .thenCompose(raft -> raft.search.find(maxWait.minusNanos(System.nanoTime() - begun)))
+        long startNanos = System.nanoTime();
+        return awaitStarted(maxWait, reason -> new NoQuorumException(reason, 0, List.of()))
+                .thenCompose(raft -> raft.leaderLocator.find(maxWait.minusNanos(System.nanoTime() - startNanos)))
                 .thenApply(LeaderLocator.Leader::member);
     }
 
     /** Returns whether a quorum confirms that this node is the leader. */
-    public CompletableFuture<Boolean> confirmsLeadership() {
+    public CompletableFuture<Boolean> confirmLeadership() {
         return readIndex().thenApply(ReadIndexResult.Confirmed.class::isInstance);
     }
 
     @Override
-    public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin) {
-        Optional<String> aside = participation.asideBecause();
-        if (aside.isPresent()) {
+    public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration forwardTimeout) {
+        Optional<String> fencingReason = fencingState.fencingReason();
+        if (fencingReason.isPresent()) {
             return CompletableFuture.completedFuture(
-                    new ProposeResult.NotAppended(id().name() + " answers: " + aside.get()));
+                    new ProposeResult.NotAppended(id().name() + " answers: " + fencingReason.get()));
         }
         Optional<Member> leader = leader();
-        if (!handOnWithin.isZero() && leader.isPresent() && !leader.get().id().equals(id())) {
-            return link.propose(leader.get(), proposal, false, handOnWithin);
+        if (!forwardTimeout.isZero() && leader.isPresent() && !leader.get().id().equals(id())) {
+            return link.propose(leader.get(), proposal, false, forwardTimeout);
         }
         try {
             // Validation decompresses the entry. If the entry is too large for this heap, the leader rejects it anyway.
-            if (proposal.unpackedBytes()
+            if (proposal.uncompressedBytes()
                     <= Math.max(
                             settings.entryBytesMax(),
-                            HeapBudgets.ofThisProcess().unpackedBytesMax())) {
-                CommandCodec.check(proposal.entry());
+                            HeapBudgets.ofThisProcess().uncompressedBytesMax())) {
+                CommandCodec.validateEntry(proposal.entry());
             }
         } catch (IOException e) {
             String self = settings.self().name();
             // Only the leader can declare an entry unreadable, because it may run a newer version than this node.
             return CompletableFuture.completedFuture(
-                    leads()
+                    isLeader()
                             ? new ProposeResult.Unreadable(
                                     "the leader, " + self + ", cannot read it: " + e.getMessage())
                             : new ProposeResult.NotAppended("node " + self + " is not the leader"));
         }
-        return proposeHere(proposal);
+        return proposeLocally(proposal);
     }
 
-    public boolean leads() {
+    public boolean isLeader() {
         return leader().filter(leader -> leader.id().equals(id())).isPresent();
     }
 
     /** Proposes a batch that this node has built or validated to the local Raft server. */
-    CompletableFuture<ProposeResult> proposeHere(Proposal proposal) {
-        return running()
+    CompletableFuture<ProposeResult> proposeLocally(Proposal proposal) {
+        return raftIfStarted()
                 .map(raft -> raft.appender.append(proposal))
-                .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get())));
+                .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(notStartedReason.get())));
     }
 
     @Override
     public CompletableFuture<ReadIndexResult> readIndex() {
-        return running()
-                .map(raft -> raft.rounds.confirm())
+        return raftIfStarted()
+                .map(raft -> raft.readIndexRounds.confirmReadIndex())
                 .orElseGet(() -> CompletableFuture.completedFuture(
-                        new ReadIndexResult.Unconfirmed(whyNotStarted.get(), List.of())));
+                        new ReadIndexResult.Unconfirmed(notStartedReason.get(), List.of())));
     }
 
     @Override
     public Optional<Long> currentTerm() {
-        return running().flatMap(raft -> raft.division.termIfRunning());
+        return raftIfStarted().flatMap(raft -> raft.division.termIfRunning());
     }
 
     /**
@@ -309,75 +309,75 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * @throws IOException if no snapshot is available, or disk access fails; the message gives the reason
      */
     public PinnedSnapshot pinSnapshot(Duration maxWait, boolean allowStale) throws IOException, InterruptedException {
-        return running().orElseThrow(() -> new IOException(whyNotStarted.get())).pinSnapshot(maxWait, allowStale);
+        return raftIfStarted().orElseThrow(() -> new IOException(notStartedReason.get())).pinSnapshot(maxWait, allowStale);
     }
 
     @Override
-    public CompletableFuture<Long> mark() {
-        return ifRunning(raft -> raft.markers.append(), NotLeaderException::new);
+    public CompletableFuture<Long> appendBarrier() {
+        return callIfStarted(raft -> raft.barrierAppender.append(), NotLeaderException::new);
     }
 
     /** Returns the highest {@link LogFormat} among the entries that this node has applied. */
-    public int recordedFormat() {
-        return running()
-                .map(raft -> raft.stateMachine.commonFormat().recorded())
+    public int recordedLogFormat() {
+        return raftIfStarted()
+                .map(raft -> raft.stateMachine.clusterLogFormat().recordedFormat())
                 .orElse(LogFormat.READ_BY_ALL);
     }
 
-    /** Records a raised cluster log format in the Raft log, as described in {@link LogFormatRecorder#record}. */
-    public void recordFormat() {
-        running().ifPresent(raft -> raft.formatRecorder.record());
+    /** Records a raised cluster log format in the Raft log, as described in {@link LogFormatRecorder#recordIfNeeded}. */
+    public void recordLogFormat() {
+        raftIfStarted().ifPresent(raft -> raft.formatRecorder.recordIfNeeded());
     }
 
     /** Polls the members for their supported log formats now instead of within a second, if this node is the leader. */
-    public void askForFormats() {
-        if (leads()) {
-            admission.askOthers();
+    public void pollMemberLogFormats() {
+        if (isLeader()) {
+            admission.requestMemberLimits();
         }
     }
 
     /** Returns the latest log entry's quota for the trash, OTLP senders and idempotency keys. */
     public TableQuota tableQuota() {
-        return running().map(raft -> raft.stateMachine.tableQuota()).orElse(TableQuota.UNLIMITED);
+        return raftIfStarted().map(raft -> raft.stateMachine.tableQuota()).orElse(TableQuota.UNLIMITED);
     }
 
     /** Returns the total size of the commands that are waiting to be appended to the Raft log. */
-    public long heldBytes() {
-        return batcher.heldBytes();
+    public long pendingCommandBytes() {
+        return batcher.pendingBytes();
     }
 
     /** Returns the state view as of the latest barrier entry, or empty if there was no recent barrier entry. */
-    public Optional<StateView> marked() {
-        return running().flatMap(raft -> raft.stateMachine.marked().get());
+    public Optional<StateView> barrierView() {
+        return raftIfStarted().flatMap(raft -> raft.stateMachine.barrierView().get());
     }
 
     /** Releases the state view retained for the latest barrier entry, to free its memory. */
-    public void forgetMarked() {
-        running().ifPresent(raft -> raft.stateMachine.marked().forget());
+    public void releaseBarrierView() {
+        raftIfStarted().ifPresent(raft -> raft.stateMachine.barrierView().clear());
     }
 
     @Override
-    public Optional<Iterator<GroupDigest>> digests(long index) {
-        return marked().filter(view -> view.position().appliedIndex() == index).map(GroupDigests::new);
+    public Optional<Iterator<GroupDigest>> groupDigests(long index) {
+        return barrierView().filter(view -> view.position().appliedIndex() == index).map(GroupDigests::new);
     }
 
     /** Returns whether this node applies the given log index before the timeout. Any thread may complete the future. */
-    public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
-        return running()
-                .map(raft -> raft.barrier.reached(index, maxWait))
+    public CompletableFuture<Boolean> awaitApplied(long index, Duration maxWait) {
+        return raftIfStarted()
+                .map(raft -> raft.readBarrier.whenApplied(index, maxWait))
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /** Takes a snapshot unless the newest snapshot is up to date, and returns the newest snapshot's log index. */
     public CompletableFuture<Long> takeSnapshot(Duration maxWait) {
-        return ifRunning(raft -> raft.snapshots.take(maxWait), NodeException::new);
+        return callIfStarted(raft -> raft.snapshots.takeSnapshot(maxWait), NodeException::new);
     }
 
     /**
      * Takes a snapshot and deletes the log before it, even if a member still needs that log. Returns the last deleted index.
      */
-    public CompletableFuture<Long> shortenLog(Duration maxWait) {
-        return ifRunning(raft -> raft.snapshots.shortenLog(maxWait), NodeException::new);
+    public CompletableFuture<Long> compactLog(Duration maxWait) {
+        return callIfStarted(raft -> raft.snapshots.compactLog(maxWait), NodeException::new);
     }
 
     /** Returns the size of the largest log entry that this node can store. */
@@ -385,8 +385,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return settings.entryBytesMax();
     }
 
-    public long logBytes() {
-        return running()
+    public long logBytesSinceSnapshot() {
+        return raftIfStarted()
                 .map(raft -> raft.stateMachine.snapshotWriter().logBytesSinceSnapshot())
                 .orElse(0L);
     }
@@ -395,13 +395,13 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * Transfers leadership to another voter if this node is the leader, so that the cluster need not wait for an
      * election timeout after shutdown.
      */
-    public void transferLeadershipAtStop() {
-        running().ifPresent(raft -> raft.leadership.transferAtStop());
+    public void transferLeadershipOnShutdown() {
+        raftIfStarted().ifPresent(raft -> raft.leadership.transferBeforeShutdown());
     }
 
     /** Returns whether this node was added to the cluster and has applied the log up to that configuration change. */
     public boolean isMember() {
-        return running().filter(RunningRaft::isMember).isPresent();
+        return raftIfStarted().filter(RunningRaft::isMember).isPresent();
     }
 
     /** Returns whether this node is waiting to be added to a cluster. */
@@ -411,25 +411,25 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
 
     /** Returns the cluster membership known to this node. */
     public ClusterConfiguration configuration() {
-        ClusterConfiguration known =
-                running().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
+        ClusterConfiguration members =
+                raftIfStarted().map(raft -> raft.division.members()).orElse(ClusterConfiguration.NONE);
         // A joining node runs Ratis in a group that contains only itself.
-        boolean isWaiting = known.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
-        return isWaiting ? ClusterConfiguration.NONE : known;
+        boolean isWaiting = members.index() < 0 && settings.joinState() == RaftSettings.JoinState.JOINING;
+        return isWaiting ? ClusterConfiguration.NONE : members;
     }
 
     @Override
-    public List<JoiningNode> waiting() {
-        return running()
-                .filter(raft -> leads())
-                .map(raft -> raft.waitingNodes.all())
+    public List<JoiningNode> joiningNodes() {
+        return raftIfStarted()
+                .filter(raft -> isLeader())
+                .map(raft -> raft.joiningNodes.list())
                 .orElse(List.of());
     }
 
     @Override
-    public CompletableFuture<Long> change(
+    public CompletableFuture<Long> changeConfiguration(
             ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
-        return ifRunning(raft -> raft.membership.change(from, to, why, progress), NotLeaderException::new);
+        return callIfStarted(raft -> raft.membership.change(from, to, why, progress), NotLeaderException::new);
     }
 
     /**
@@ -437,7 +437,7 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * {@link dev.quorumgate.cluster.model.ClusterAdmin#transferLeadership}.
      */
     public CompletableFuture<Member> transferLeadership(NodeId to, Duration maxWait) {
-        return ifRunning(raft -> raft.leadership.transfer(to, maxWait), NotLeaderException::new);
+        return callIfStarted(raft -> raft.leadership.transfer(to, maxWait), NotLeaderException::new);
     }
 
     /**
@@ -445,22 +445,22 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * {@link dev.quorumgate.cluster.model.ClusterAdmin#stepDown}.
      */
     public CompletableFuture<Member> stepDown(Duration maxWait) {
-        return ifRunning(raft -> raft.leadership.stepDown(maxWait), NotLeaderException::new);
+        return callIfStarted(raft -> raft.leadership.stepDown(maxWait), NotLeaderException::new);
     }
 
     @Override
     public CompletableFuture<JoinReply> join(JoinRequest request) {
-        return ifRunning(raft -> raft.join(request), NotLeaderException::new);
+        return callIfStarted(raft -> raft.handleJoinRequest(request), NotLeaderException::new);
     }
 
     @Override
     public void notifyRemoved(NodeId removed, long configurationIndex, String by) {
-        running().filter(raft -> removed.equals(raft.division.self())).ifPresent(raft -> raft.removal.check(by));
+        raftIfStarted().filter(raft -> removed.equals(raft.division.self())).ifPresent(raft -> raft.removal.onRemovalNotice(by));
     }
 
     @Override
     public Optional<IsMemberReply> isMember(NodeId id) {
-        return running().flatMap(raft -> raft.division.isMember(id));
+        return raftIfStarted().flatMap(raft -> raft.division.isMember(id));
     }
 
     /**
@@ -468,14 +468,14 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * failure.
      */
     public void closeStore() {
-        running().ifPresent(RunningRaft::closeStore);
+        raftIfStarted().ifPresent(RunningRaft::closeStore);
     }
 
     /** Fails all pending requests and stops Raft. */
     @Override
     public void close() throws IOException {
         batcher.close();
-        Optional<RunningRaft> raft = running();
+        Optional<RunningRaft> raft = raftIfStarted();
         if (raft.isPresent()) {
             raft.get().close();
         }

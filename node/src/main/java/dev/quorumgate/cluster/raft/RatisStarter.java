@@ -56,15 +56,15 @@ final class RatisStarter {
     private final int entryBytesMax;
 
     private final Supplier<GroupStateMachine> stateMachines;
-    private final Supplier<FencingState> participation;
+    private final Supplier<FencingState> fencingState;
 
     private RatisStarter(
             UUID clusterId,
             RaftSettings settings,
             Supplier<GroupStateMachine> stateMachines,
-            Supplier<FencingState> participation,
+            Supplier<FencingState> fencingState,
             int largestEntryBytes) {
-        this.participation = participation;
+        this.fencingState = fencingState;
         this.stateMachines = stateMachines;
         this.clusterId = clusterId;
         this.settings = settings;
@@ -73,9 +73,9 @@ final class RatisStarter {
     }
 
     /** A running Ratis server and its state machine. */
-    record Started(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
+    record StartedServer(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
         void close() throws IOException {
-            stateMachine.expectClose();
+            stateMachine.markClosing();
             server.close();
         }
     }
@@ -84,32 +84,32 @@ final class RatisStarter {
      * Exposes the local log indexes to the Raft port filter, which is created before the server. The log appears empty
      * until the server is set.
      */
-    private static final class OwnLog implements AppendReplyInterceptor.Log {
+    private static final class LocalLog implements AppendReplyInterceptor.LogIndexes {
         private final RaftGroupId groupId;
         private final GroupStateMachine stateMachine;
         private volatile @Nullable RaftServer server;
 
-        OwnLog(RaftGroupId groupId, GroupStateMachine stateMachine) {
+        LocalLog(RaftGroupId groupId, GroupStateMachine stateMachine) {
             this.groupId = groupId;
             this.stateMachine = stateMachine;
         }
 
         @Override
-        public long committed() {
-            return index(RaftLog::getLastCommittedIndex);
+        public long commitIndex() {
+            return readLogIndex(RaftLog::getLastCommittedIndex);
         }
 
         @Override
-        public long flushed() {
-            return stateMachine.onDisk(index(RaftLog::getFlushIndex));
+        public long flushIndex() {
+            return stateMachine.durableIndex(readLogIndex(RaftLog::getFlushIndex));
         }
 
-        private long index(ToLongFunction<RaftLog> wanted) {
-            RaftServer started = server;
+        private long readLogIndex(ToLongFunction<RaftLog> getter) {
+            RaftServer currentServer = server;
             try {
-                return started == null
+                return currentServer == null
                         ? -1
-                        : wanted.applyAsLong(started.getDivision(groupId).getRaftLog());
+                        : getter.applyAsLong(currentServer.getDivision(groupId).getRaftLog());
             } catch (IOException e) {
                 return -1; // the server has stopped
             }
@@ -124,74 +124,74 @@ final class RatisStarter {
      * @throws IOException if the port is in use, or the data directory is corrupt or inaccessible; the message says
      *     which
      */
-    static Started start(
+    static StartedServer start(
             UUID clusterId,
             RaftSettings settings,
             Supplier<GroupStateMachine> stateMachines,
-            Supplier<FencingState> participation)
+            Supplier<FencingState> fencingState)
             throws IOException {
         RatisNameResolver.install();
-        int largest = LogCheck.run(
+        int largestEntryBytes = LogCheck.run(
                 settings.storage(), clusterId.toString(), settings.self().id());
         StoredConfiguration.restore(settings.storage(), clusterId.toString(), settings.self());
-        Path group = DataLayout.group(settings.storage(), clusterId.toString());
-        if (VoteFileRepair.isIn(group)) {
+        Path group = DataLayout.raftGroupDirectory(settings.storage(), clusterId.toString());
+        if (VoteFileRepair.isNeeded(group)) {
             VoteFileRepair.repair(
                     settings,
                     group,
-                    OfflineRaftStorage.in(settings.storage(), clusterId.toString())
+                    OfflineRaftStorage.of(settings.storage(), clusterId.toString())
                             .lastTerm());
         }
-        RatisStarter start = new RatisStarter(clusterId, settings, stateMachines, participation, largest);
-        if (start.mayVote()) {
-            return start.once(RatisProperties.of(settings, start.entryBytesMax));
+        RatisStarter starter = new RatisStarter(clusterId, settings, stateMachines, fencingState, largestEntryBytes);
+        if (starter.shouldStartAsVoter()) {
+            return starter.startServer(RatisProperties.of(settings, starter.entryBytesMax));
         }
-        Started started = start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
-        if (start.hasNoVote(started.server())) {
+        StartedServer started = starter.startServer(RatisProperties.forNonVoter(settings, starter.entryBytesMax));
+        if (starter.isRunningAsNonVoter(started.server())) {
             return started;
         }
-        boolean isOutside = start.isOutside(started.server());
+        boolean isExcluded = starter.isAbsentFromConfiguration(started.server());
         started.close();
-        if (isOutside && settings.joinState() == RaftSettings.JoinState.JOINING) {
+        if (isExcluded && settings.joinState() == RaftSettings.JoinState.JOINING) {
             // An earlier attempt to add this node was canceled, so its log lists only other members, and Ratis would
             // never make it a voter. Deleting the log is safe: no leader counts this node before the entry that adds
             // it, and the log lacks that entry.
             logger.info("discarding data that this node received before it became a member");
-            start.deleteLog();
-            return start.once(RatisProperties.ofListener(settings, start.entryBytesMax));
+            starter.deleteLog();
+            return starter.startServer(RatisProperties.forNonVoter(settings, starter.entryBytesMax));
         }
-        return start.once(RatisProperties.of(settings, start.entryBytesMax)); // the log tail makes it a voter
+        return starter.startServer(RatisProperties.of(settings, starter.entryBytesMax)); // the log tail makes it a voter
     }
 
-    private Started once(RaftProperties properties) throws IOException {
+    private StartedServer startServer(RaftProperties properties) throws IOException {
         GroupStateMachine stateMachine = stateMachines.get();
-        OwnLog log = new OwnLog(groupId(), stateMachine);
-        RaftPortFilter port = new RaftPortFilter(
-                settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::waitsForItsVote);
-        VotingPeriod voting = new VotingPeriod(() -> participation.get().quorumSyncLatency());
+        LocalLog log = new LocalLog(groupId(), stateMachine);
+        RaftPortFilter portFilter = new RaftPortFilter(
+                settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::isVoteWriteBlocked);
+        VotingPeriod voting = new VotingPeriod(() -> fencingState.get().quorumSyncLatency());
         // The transport reads this timeout once, for votes and other unary calls. Appenders read it later.
         TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
         RaftServerConfigKeys.Rpc.setRequestTimeout(
-                properties, requestTimeout.add(VotingPeriod.MAX.toSeconds(), TimeUnit.SECONDS));
+                properties, requestTimeout.add(VotingPeriod.DURATION_MAX.toSeconds(), TimeUnit.SECONDS));
         RaftServer server = RaftServer.newBuilder()
-                .setServerId(RatisPeers.ratis(settings.self().id()))
+                .setServerId(RatisPeers.toPeerId(settings.self().id()))
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
-                .setProperties(BoundedAppenders.limitedIn(properties))
-                .setParameters(port.parameters(() -> participation.get().isAside(), voting))
+                .setProperties(BoundedAppenders.install(properties))
+                .setParameters(portFilter.buildServerParameters(() -> fencingState.get().isFenced(), voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         RaftServerConfigKeys.Rpc.setRequestTimeout(server.getProperties(), requestTimeout);
         log.server = server;
-        Started started = new Started(server, stateMachine, voting);
+        StartedServer started = new StartedServer(server, stateMachine, voting);
         try {
             server.start();
             voting.install(server.getDivision(groupId()), stateMachine.voteFile());
-            requireNoGap(server.getDivision(groupId()), stateMachine);
+            requireNoLogGap(server.getDivision(groupId()), stateMachine);
             return started;
         } catch (IOException | RuntimeException e) {
             started.close();
-            throw exception(e);
+            throw toStartupException(e);
         }
     }
 
@@ -204,35 +204,35 @@ final class RatisStarter {
      * An initial member therefore gets the stored configuration, because it may have bootstrapped alone.
      */
     private List<RaftPeer> initialPeers() throws IOException {
-        if (settings.founders().isEmpty()) {
-            return List.of(RatisPeers.listener(settings.self()));
+        if (settings.initialMembers().isEmpty()) {
+            return List.of(RatisPeers.toListenerPeer(settings.self()));
         }
         ClusterConfiguration members = StoredConfiguration.read(settings.storage(), clusterId.toString())
-                .orElse(new ClusterConfiguration(-1, settings.founders().get().all(), List.of()));
-        return members.all().stream()
-                .map(member -> members.isVoter(member.id()) ? RatisPeers.ratis(member) : RatisPeers.listener(member))
+                .orElse(new ClusterConfiguration(-1, settings.initialMembers().get().members(), List.of()));
+        return members.allMembers().stream()
+                .map(member -> members.isVoter(member.id()) ? RatisPeers.toRaftPeer(member) : RatisPeers.toListenerPeer(member))
                 .toList();
     }
 
     /** Returns whether this node is a voter, as far as is known before Ratis reads the log. */
-    private boolean mayVote() throws IOException {
-        return settings.founders().isPresent()
+    private boolean shouldStartAsVoter() throws IOException {
+        return settings.initialMembers().isPresent()
                 || settings.joinState() == RaftSettings.JoinState.MOVING
                 || StoredConfiguration.read(settings.storage(), clusterId.toString())
                         .filter(members -> members.isVoter(settings.self().id()))
                         .isPresent();
     }
 
-    private boolean hasNoVote(RaftServer server) throws IOException {
+    private boolean isRunningAsNonVoter(RaftServer server) throws IOException {
         DivisionInfo info = server.getDivision(groupId()).getInfo();
         return info.getLifeCycleState() == LifeCycle.State.RUNNING && info.isListener();
     }
 
     /** Returns whether the configuration in the Raft log excludes this node. */
-    private boolean isOutside(RaftServer server) throws IOException {
+    private boolean isAbsentFromConfiguration(RaftServer server) throws IOException {
         return server.getDivision(groupId())
                         .getRaftConf()
-                        .getPeer(RatisPeers.ratis(settings.self().id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        .getPeer(RatisPeers.toPeerId(settings.self().id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 == null;
     }
 
@@ -240,38 +240,38 @@ final class RatisStarter {
      * Fails if entries are missing between the snapshot and the log. Ratis would otherwise wait for them forever, and
      * still vote.
      */
-    private void requireNoGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
-        long begin = division.getRaftLog().getStartIndex();
-        if (begin > stateMachine.applied().get() + 1) {
-            throw new IOException("the log in '" + DataLayout.raft(settings.storage()) + "' starts at index " + begin
-                    + ", the newest snapshot ends at " + stateMachine.applied().get() + ". "
+    private void requireNoLogGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
+        long startIndex = division.getRaftLog().getStartIndex();
+        if (startIndex > stateMachine.appliedIndex().get() + 1) {
+            throw new IOException("the log in '" + DataLayout.raftDirectory(settings.storage()) + "' starts at index " + startIndex
+                    + ", the newest snapshot ends at " + stateMachine.appliedIndex().get() + ". "
                     + DataLayout.SNAPSHOT_REMEDY);
         }
     }
 
     /** Extracts the message of a startup failure, which Ratis wraps in several exceptions. */
-    private IOException exception(Throwable failure) {
-        Throwable deepest = failure;
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof IOException && each.getMessage() != null) {
-                return new IOException(each.getMessage(), failure);
+    private IOException toStartupException(Throwable failure) {
+        Throwable rootCause = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException && cause.getMessage() != null) {
+                return new IOException(cause.getMessage(), failure);
             }
-            deepest = each;
+            rootCause = cause;
         }
         return new IOException(
-                "cannot replicate with the log in '" + DataLayout.raft(settings.storage()) + "': " + deepest, failure);
+                "cannot replicate with the log in '" + DataLayout.raftDirectory(settings.storage()) + "': " + rootCause, failure);
     }
 
     /** Deletes the log, and keeps the term and the vote. */
     private void deleteLog() throws IOException {
-        Path group = DataLayout.group(settings.storage(), clusterId.toString());
+        Path group = DataLayout.raftGroupDirectory(settings.storage(), clusterId.toString());
         new AppliedIndexFile(group).allowEmptyLog();
         // Delete the configuration first: without a log and a snapshot, it would look like data loss.
         StoredConfiguration.delete(group);
-        WorkingCopy.delete(DataLayout.snapshots(group));
-        try (Stream<Path> files = Files.list(DataLayout.current(group))) {
-            for (Path file : files.filter(each -> !each.endsWith(VoteFile.NAME)).toList()) {
-                WorkingCopy.delete(file);
+        WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(group));
+        try (Stream<Path> files = Files.list(DataLayout.logDirectory(group))) {
+            for (Path file : files.filter(each -> !each.endsWith(VoteFile.FILE_NAME)).toList()) {
+                WorkingCopy.deleteRecursively(file);
             }
         }
     }

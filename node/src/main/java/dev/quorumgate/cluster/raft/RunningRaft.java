@@ -23,10 +23,10 @@ import dev.quorumgate.cluster.raft.read.ReadBarrier;
 import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
 import dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotScheduler;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
 import dev.quorumgate.cluster.raft.workaround.ConnectionMonitor;
-import dev.quorumgate.cluster.raft.workaround.PeerAddresses;
+import dev.quorumgate.cluster.raft.workaround.PeerAddressUpdater;
 import dev.quorumgate.cluster.raft.write.AppendPreconditions;
 import dev.quorumgate.cluster.raft.write.BarrierAppender;
 import dev.quorumgate.cluster.raft.write.EntryAppender;
@@ -72,24 +72,24 @@ final class RunningRaft implements Closeable {
     final GroupStateMachine stateMachine;
     final RatisDivision division;
     final EntryAppender appender;
-    final BarrierAppender markers;
+    final BarrierAppender barrierAppender;
     final LogFormatRecorder formatRecorder;
-    final ReadIndexRounds rounds;
-    final LeaderLocator search;
-    final ReadBarrier barrier;
+    final ReadIndexRounds readIndexRounds;
+    final LeaderLocator leaderLocator;
+    final ReadBarrier readBarrier;
     final LeadershipTransfer leadership;
     final RatisMembership membership;
-    final JoiningNodes waitingNodes;
+    final JoiningNodes joiningNodes;
     final RemovalDetector removal;
-    final SnapshotRequests snapshots;
+    final SnapshotScheduler snapshots;
     final OutgoingSnapshotCheck outgoingSnapshot;
     final Housekeeping housekeeping;
     private final RaftServer server;
     private final PeerLink link;
-    private final SingleThreadExecutor connections = new SingleThreadExecutor("connection-watch");
+    private final SingleThreadExecutor connectionThread = new SingleThreadExecutor("connection-watch");
 
     private RunningRaft(
-            RatisStarter.Started started,
+            RatisStarter.StartedServer started,
             UUID clusterId,
             RaftSettings settings,
             PeerLink link,
@@ -101,44 +101,44 @@ final class RunningRaft implements Closeable {
         this.server = started.server();
         this.stateMachine = started.stateMachine();
         this.division = new RatisDivision(server, RaftGroupId.valueOf(clusterId));
-        ClusterLogFormat format = stateMachine.commonFormat();
-        AppendPreconditions checks = new AppendPreconditions(division, format, admission, settings.entryBytesMax());
-        this.appender = new EntryAppender(division, checks::refusal, stateMachine.results(), format::sharesEntries);
-        this.markers = new BarrierAppender(division);
-        this.formatRecorder = new LogFormatRecorder(format, markers);
-        this.rounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
-        this.search = new LeaderLocator(division, rounds, link);
-        this.barrier = new ReadBarrier(
-                search,
-                stateMachine.applied(),
+        ClusterLogFormat format = stateMachine.clusterLogFormat();
+        AppendPreconditions preconditions = new AppendPreconditions(division, format, admission, settings.entryBytesMax());
+        this.appender = new EntryAppender(division, preconditions::checkBatch, stateMachine.resultCache(), format::supportsSharedEntries);
+        this.barrierAppender = new BarrierAppender(division);
+        this.formatRecorder = new LogFormatRecorder(format, barrierAppender);
+        this.readIndexRounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
+        this.leaderLocator = new LeaderLocator(division, readIndexRounds, link);
+        this.readBarrier = new ReadBarrier(
+                leaderLocator,
+                stateMachine.appliedIndex(),
                 stateMachine::view,
-                new CommitIndexRequests(division)::ask,
+                new CommitIndexRequests(division)::requestIfNeeded,
                 settings.scrapeTimeout());
         this.leadership = new LeadershipTransfer(server, division, started.voting());
-        this.membership = new RatisMembership(server, division, link, markers);
-        this.waitingNodes = new JoiningNodes(clusterId.toString(), division::members, System::nanoTime);
+        this.membership = new RatisMembership(server, division, link, barrierAppender);
+        this.joiningNodes = new JoiningNodes(clusterId.toString(), division::members, System::nanoTime);
 
         this.snapshots =
-                new SnapshotRequests(division, stateMachine.snapshotWriter(), stateMachine.checkpoints(), settings);
-        this.outgoingSnapshot = new OutgoingSnapshotCheck(stateMachine.checkpoints(), stateMachine.pins());
-        stateMachine.afterEachEntry(snapshots::entryApplied);
+                new SnapshotScheduler(division, stateMachine.snapshotWriter(), stateMachine.snapshotStorage(), settings);
+        this.outgoingSnapshot = new OutgoingSnapshotCheck(stateMachine.snapshotStorage(), stateMachine.snapshotPins());
+        stateMachine.setEntryListener(snapshots::onEntryApplied);
         this.housekeeping =
                 new Housekeeping(division, stateMachine, snapshots, settings, removal, membership, leadership);
-        ConnectionMonitor watch = new ConnectionMonitor(
-                () -> division.othersWithSilence(settings.electionTimeout()),
+        ConnectionMonitor monitor = new ConnectionMonitor(
+                () -> division.contactLostByPeer(settings.electionTimeout()),
                 member -> link.canConnect(member.raftAddress(), CONNECT_TIMEOUT),
                 division::reconnect,
                 System::nanoTime,
-                connections::run);
-        connections.every(watch::periodMillis, () -> {
+                connectionThread::run);
+        connectionThread.schedulePeriodically(monitor::periodMillis, () -> {
             // Reconnecting would cancel the vote requests in flight.
             if (!started.voting().isVoting()) {
-                watch.check();
+                monitor.check();
             }
         });
-        connections.every(ADDRESS_CHECK_MILLIS, new PeerAddresses(server.getDivision(division.groupId()))::update);
-        connections.later(QUICK_START_MILLIS, () -> RatisProperties.endQuickStart(server.getProperties(), settings));
-        removal.begin(division);
+        connectionThread.schedulePeriodically(ADDRESS_CHECK_MILLIS, new PeerAddressUpdater(server.getDivision(division.groupId()))::update);
+        connectionThread.schedule(QUICK_START_MILLIS, () -> RatisProperties.useRegularElectionTimeout(server.getProperties(), settings));
+        removal.start(division);
     }
 
     /** Starts the Ratis server and the components that depend on it. */
@@ -149,15 +149,15 @@ final class RunningRaft implements Closeable {
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<StateView> afterUnloading,
-            Supplier<FencingState> participation)
+            Consumer<StateView> onViewUnloaded,
+            Supplier<FencingState> fencingState)
             throws IOException {
         RemovalDetector removal = new RemovalDetector(clusterId.toString(), settings, link, faults);
-        RatisStarter.Started started = RatisStarter.start(
+        RatisStarter.StartedServer started = RatisStarter.start(
                 clusterId,
                 settings,
-                () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, afterUnloading),
-                participation);
+                () -> new GroupStateMachine(clusterId, settings, clock, removal, admission, onViewUnloaded),
+                fencingState);
         try {
             return new RunningRaft(started, clusterId, settings, link, admission, removal);
         } catch (IOException | RuntimeException e) {
@@ -168,12 +168,12 @@ final class RunningRaft implements Closeable {
 
     RaftProgress progress(Path storage) {
         long written = division.flushedIndex();
-        long applied = stateMachine.applied().get();
+        long applied = stateMachine.appliedIndex().get();
         return new RaftProgress(
-                DataLayout.group(storage, division.groupId().getUuid().toString()),
+                DataLayout.raftGroupDirectory(storage, division.groupId().getUuid().toString()),
                 new RaftProgress.Stage(written, division.lastIndex() > written),
-                new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoading()),
-                stateMachine.snapshotWriter().awaitedStore());
+                new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoadingSnapshot()),
+                stateMachine.snapshotWriter().stalledStoreDirectory());
     }
 
     /**
@@ -183,15 +183,15 @@ final class RunningRaft implements Closeable {
     ReplicationStatistics statistics(Duration diskWait) {
         LogSyncTimes syncs = division.logSyncTimes();
         return new ReplicationStatistics(
-                stateMachine.elections(),
+                stateMachine.leaderChangeCount(),
                 division.followers(),
-                appender.commits(),
-                appender.commitTime(),
-                stateMachine.longestApply(),
+                appender.commitCount(),
+                appender.totalCommitTime(),
+                stateMachine.maxApplyLatency(),
                 syncs.count(),
                 syncs.median(),
                 diskWait.compareTo(syncs.p99()) > 0 ? diskWait : syncs.p99(),
-                stateMachine.checkpoints().newestMillis(),
+                stateMachine.snapshotStorage().newestSnapshotTimeMillis(),
                 stateMachine.snapshotWriter().storeBytes());
     }
 
@@ -201,7 +201,7 @@ final class RunningRaft implements Closeable {
      */
     PinnedSnapshot pinSnapshot(Duration timeout, boolean allowStale) throws IOException, InterruptedException {
         try {
-            snapshots.take(timeout).get();
+            snapshots.takeSnapshot(timeout).get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             if (!allowStale || stateMachine.getLatestSnapshot() == null) {
@@ -209,10 +209,10 @@ final class RunningRaft implements Closeable {
             }
             logger.warn("cannot take a snapshot; using the newest existing one: {}", cause.getMessage());
         }
-        if (stateMachine.getLatestSnapshot() == null && stateMachine.applied().get() <= 0) {
+        if (stateMachine.getLatestSnapshot() == null && stateMachine.appliedIndex().get() <= 0) {
             throw new IOException("nothing has been stored in this cluster yet; there is nothing to back up");
         }
-        return stateMachine.pins().pin();
+        return stateMachine.snapshotPins().pinNewest();
     }
 
     /**
@@ -221,18 +221,18 @@ final class RunningRaft implements Closeable {
     boolean isMember() {
         return division.isRunning()
                 && division.isMember()
-                && stateMachine.applied().get() >= division.members().index();
+                && stateMachine.appliedIndex().get() >= division.members().index();
     }
 
     /** Handles a join request if this node is the leader, and otherwise forwards the request to the leader. */
-    CompletableFuture<JoinReply> join(JoinRequest request) {
+    CompletableFuture<JoinReply> handleJoinRequest(JoinRequest request) {
         Optional<Member> leader = division.leaderIfRunning();
         if (division.isReadyLeader()) {
-            return CompletableFuture.completedFuture(waitingNodes.join(request));
+            return CompletableFuture.completedFuture(joiningNodes.handleJoinRequest(request));
         }
         return leader.isEmpty() || request.getForwarded() || leader.get().id().equals(division.self())
                 ? CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"))
-                : link.join(leader.get(), request.toBuilder().setForwarded(true).build(), RaftSettings.TRY_TIMEOUT);
+                : link.join(leader.get(), request.toBuilder().setForwarded(true).build(), RaftSettings.ATTEMPT_TIMEOUT);
     }
 
     void closeStore() {
@@ -241,15 +241,15 @@ final class RunningRaft implements Closeable {
 
     @Override
     public void close() throws IOException {
-        stateMachine.expectClose();
+        stateMachine.markClosing();
         appender.close();
-        connections.close();
+        connectionThread.close();
         housekeeping.close();
         snapshots.close();
         membership.close();
         leadership.close();
-        barrier.close();
-        search.close();
+        readBarrier.close();
+        leaderLocator.close();
         server.close();
     }
 }

@@ -19,7 +19,7 @@ final class UnreachableMemberLogger {
     private static final int ELECTION_TIMEOUTS = 5;
 
     private final Duration timeout;
-    private final Set<String> silent = new HashSet<>();
+    private final Set<String> unreachable = new HashSet<>();
 
     UnreachableMemberLogger(Duration electionTimeout) {
         this.timeout = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
@@ -30,15 +30,15 @@ final class UnreachableMemberLogger {
      *
      * @param followers the status of each follower, or empty if this node is not the leader
      */
-    void check(List<Follower> followers) {
-        silent.retainAll(followers.stream().map(Follower::getPeerId).toList());
+    void logChanges(List<Follower> followers) {
+        unreachable.retainAll(followers.stream().map(Follower::getPeerId).toList());
         for (Follower follower : followers) {
             String name = NodeId.of(follower.getPeerId()).name();
             if (follower.getSilenceMillis() < timeout.toMillis()) {
-                if (silent.remove(follower.getPeerId())) {
+                if (unreachable.remove(follower.getPeerId())) {
                     logger.atInfo().addKeyValue("member", name).log("a member is responding again");
                 }
-            } else if (silent.add(follower.getPeerId())) {
+            } else if (unreachable.add(follower.getPeerId())) {
                 logger.atWarn()
                         .addKeyValue("member", name)
                         .log(

@@ -6,7 +6,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
-import dev.quorumgate.storage.backup.DamagedBackupException;
+import dev.quorumgate.storage.backup.CorruptBackupException;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.RecordCursor;
@@ -27,96 +27,96 @@ public final class BackupFile {
      * @param bytes the file size
      * @param records the number of store records in the file
      */
-    public record Facts(BackupManifest manifest, String sha256, long bytes, long records) {
+    public record Metadata(BackupManifest manifest, String sha256, long bytes, long records) {
         /**
          * Returns the state hash as reported by {@code quorumgate verify} and the {@code Quorumgate-State-Hash} header.
          */
-        public long hash() {
-            BackupManifest.Position at = manifest.position();
-            return new StateView.Position(at.index(), at.sequence(), at.timeNanos(), at.stateHash()).comparableHash();
+        public long stateHash() {
+            BackupManifest.Position position = manifest.position();
+            return new StateView.Position(position.index(), position.sequence(), position.timeNanos(), position.stateHash()).comparableHash();
         }
     }
 
     /** A backup file that a node is known to be able to load, with the rules that it contains. */
-    record Verified(Path file, Facts facts, Rules rules, ExpiryClock expiry) {}
+    record VerifiedBackup(Path file, Metadata metadata, Rules rules, ExpiryClock expiry) {}
 
     /**
      * Reads a whole backup file to check its integrity, and returns its metadata.
      *
-     * @throws DamagedBackupException if the file is corrupt
+     * @throws CorruptBackupException if the file is corrupt
      */
-    public static Facts inspect(Path file) throws IOException {
+    public static Metadata inspect(Path file) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             long records = 0;
             while (reader.next()) {
                 records++;
             }
-            return new Facts(reader.manifest(), reader.sha256(), reader.bytes(), records);
+            return new Metadata(reader.manifest(), reader.sha256(), reader.bytesRead(), records);
         }
     }
 
     /**
      * Verifies that a node can start from a backup, by loading the file as a node loads its store.
      *
-     * @throws DamagedBackupException if the file is corrupt
+     * @throws CorruptBackupException if the file is corrupt
      * @throws CorruptStoreException if the store was already corrupt when the backup was taken, or has a newer format
      */
-    public static Facts verify(Path file) throws IOException {
-        return verified(file).facts();
+    public static Metadata verify(Path file) throws IOException {
+        return loadAndVerify(file).metadata();
     }
 
-    static Verified verified(Path file) throws IOException {
+    static VerifiedBackup loadAndVerify(Path file) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             Cursor cursor = new Cursor(reader);
             BackupManifest manifest = reader.manifest();
-            GroupStore.Content content = StoreLoader.load("the store in '" + file + "'", manifest.clusterId(), cursor);
-            requireAsPromised(manifest, content);
-            return new Verified(
+            GroupStore.LoadedState content = StoreLoader.load("the store in '" + file + "'", manifest.clusterId(), cursor);
+            requireMatchesManifest(manifest, content);
+            return new VerifiedBackup(
                     file,
-                    new Facts(manifest, reader.sha256(), reader.bytes(), cursor.records),
-                    content.groups().rules().document(),
-                    content.groups().rules().clock());
+                    new Metadata(manifest, reader.sha256(), reader.bytesRead(), cursor.records),
+                    content.view().rules().document(),
+                    content.view().rules().clock());
         }
     }
 
     /** The contents of a backup other than its groups. */
-    public record Outline(BackupManifest manifest, StoreLoader.Rest rest) {}
+    public record NonGroupContent(BackupManifest manifest, StoreLoader.JobMetadata rest) {}
 
     /**
      * Streams a backup's groups to a consumer, with one group in memory at a time. Corruption may be detected after
      * some groups have been delivered.
      */
-    public static Outline readGroups(Path file, Consumer<Group> taker) throws IOException {
+    public static NonGroupContent readGroups(Path file, Consumer<Group> consumer) throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupManifest manifest = reader.manifest();
-            long[] groups = {0};
-            StoreLoader.Rest rest = StoreLoader.readGroups(
+            long[] groupCount = {0};
+            StoreLoader.JobMetadata rest = StoreLoader.readGroups(
                     "the store in '" + file + "'",
                     manifest.clusterId(),
                     new Cursor(reader),
-                    taker.andThen(group -> groups[0]++));
-            requireEqual("number of groups", manifest.groups(), groups[0]);
-            return new Outline(manifest, rest);
+                    consumer.andThen(group -> groupCount[0]++));
+            requireEqual("number of groups", manifest.groups(), groupCount[0]);
+            return new NonGroupContent(manifest, rest);
         }
     }
 
     /** Throws if the loaded store does not match the backup's manifest. */
-    static void requireAsPromised(BackupManifest manifest, GroupStore.Content content) throws CorruptStoreException {
-        StateView groups = content.groups();
+    static void requireMatchesManifest(BackupManifest manifest, GroupStore.LoadedState content) throws CorruptStoreException {
+        StateView view = content.view();
         requireEqual("term", manifest.position().term(), content.appliedTerm());
-        requireEqual("index", manifest.position().index(), groups.position().appliedIndex());
+        requireEqual("index", manifest.position().index(), view.position().appliedIndex());
         requireEqual(
-                "sequence", manifest.position().sequence(), groups.position().sequence());
+                "sequence", manifest.position().sequence(), view.position().sequence());
         requireEqual(
-                "state hash", manifest.position().stateHash(), groups.position().stateHash());
-        requireEqual("number of groups", manifest.groups(), groups.byKey().size());
-        requireEqual("number of series", manifest.series(), groups.seriesCount());
+                "state hash", manifest.position().stateHash(), view.position().stateHash());
+        requireEqual("number of groups", manifest.groups(), view.byKey().size());
+        requireEqual("number of series", manifest.series(), view.seriesCount());
     }
 
-    private static void requireEqual(String what, long promised, long found) throws CorruptStoreException {
-        if (promised != found) {
-            throw new CorruptStoreException("the " + what + " of the backup is " + promised + " in its header, but "
-                    + found + " in its records; use another backup");
+    private static void requireEqual(String field, long expected, long actual) throws CorruptStoreException {
+        if (expected != actual) {
+            throw new CorruptStoreException("the " + field + " of the backup is " + expected + " in its header, but "
+                    + actual + " in its records; use another backup");
         }
     }
 
@@ -131,9 +131,9 @@ public final class BackupFile {
 
         @Override
         public boolean next() throws IOException {
-            boolean more = reader.next();
-            records += more ? 1 : 0;
-            return more;
+            boolean hasNext = reader.next();
+            records += hasNext ? 1 : 0;
+            return hasNext;
         }
 
         @Override

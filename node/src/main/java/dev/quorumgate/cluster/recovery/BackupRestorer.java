@@ -31,33 +31,33 @@ import java.util.UUID;
  */
 public final class BackupRestorer {
 
-    private static final Set<String> MEMBERSHIP = Set.of("cluster.join", "cluster.initial-members");
+    private static final Set<String> MEMBERSHIP_FLAGS = Set.of("cluster.join", "cluster.initial-members");
 
-    private final BackupFile.Verified backup;
+    private final BackupFile.VerifiedBackup backup;
     private final boolean keepsRules;
-    private final Path storage;
-    private final String node;
+    private final Path storagePath;
+    private final String nodeName;
     private final InitialMembers members;
-    private final boolean alone;
-    private final boolean beginsAtOnce;
+    private final boolean isStandalone;
+    private final boolean startsImmediately;
     private final UUID clusterId;
 
     private BackupRestorer(
-            BackupFile.Verified backup,
+            BackupFile.VerifiedBackup backup,
             boolean keepsRules,
-            Path storage,
-            String node,
+            Path storagePath,
+            String nodeName,
             InitialMembers members,
-            boolean alone,
-            boolean beginsAtOnce,
+            boolean isStandalone,
+            boolean startsImmediately,
             UUID clusterId) {
         this.backup = backup;
         this.keepsRules = keepsRules;
-        this.storage = storage;
-        this.node = node;
+        this.storagePath = storagePath;
+        this.nodeName = nodeName;
         this.members = members;
-        this.alone = alone;
-        this.beginsAtOnce = beginsAtOnce;
+        this.isStandalone = isStandalone;
+        this.startsImmediately = startsImmediately;
         this.clusterId = clusterId;
     }
 
@@ -66,10 +66,10 @@ public final class BackupRestorer {
      *
      * @param self the node, as the only member of its new cluster
      */
-    public static BackupRestorer alone(Path file, Path storage, Member self) throws IOException {
-        BackupFile.Verified backup = BackupFile.verified(file);
+    public static BackupRestorer forStandaloneNode(Path file, Path storagePath, Member self) throws IOException {
+        BackupFile.VerifiedBackup backup = BackupFile.loadAndVerify(file);
         return new BackupRestorer(
-                backup, true, storage, self.name(), new InitialMembers(List.of(self)), true, true, UUID.randomUUID());
+                backup, true, storagePath, self.name(), new InitialMembers(List.of(self)), true, true, UUID.randomUUID());
     }
 
     /**
@@ -77,16 +77,16 @@ public final class BackupRestorer {
      * is derived from the file and the member list, so every member computes the same ID. A single-member cluster gets
      * a random ID, because no peer could detect that the member was restored before.
      *
-     * @param node the name of the member that will own the data directory
+     * @param nodeName the name of the member that will own the data directory
      */
-    public static BackupRestorer among(Path file, Path storage, String node, InitialMembers members)
+    public static BackupRestorer forClusterMember(Path file, Path storagePath, String nodeName, InitialMembers members)
             throws IOException {
-        BackupFile.Verified backup = BackupFile.verified(file);
-        String name = "quorumgate restored " + backup.facts().sha256() + " " + members.canonical();
-        UUID clusterId = members.all().size() == 1
+        BackupFile.VerifiedBackup backup = BackupFile.loadAndVerify(file);
+        String name = "quorumgate restored " + backup.metadata().sha256() + " " + members.toCanonicalString();
+        UUID clusterId = members.members().size() == 1
                 ? UUID.randomUUID()
                 : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        return new BackupRestorer(backup, true, storage, node, members, false, false, clusterId);
+        return new BackupRestorer(backup, true, storagePath, nodeName, members, false, false, clusterId);
     }
 
     /**
@@ -94,9 +94,9 @@ public final class BackupRestorer {
      * the old members. Use this only if the old members are known to be lost: otherwise two clusters would accept
      * pushes.
      */
-    public BackupRestorer ofTheOnlySurvivor() {
+    public BackupRestorer asSoleSurvivor() {
         return new BackupRestorer(
-                backup, keepsRules, storage, node, members, alone, members.all().size() == 1, clusterId);
+                backup, keepsRules, storagePath, nodeName, members, isStandalone, members.members().size() == 1, clusterId);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class BackupRestorer {
      */
     public BackupRestorer withoutRules() {
         UUID otherId = UUID.nameUUIDFromBytes((clusterId + " without rules").getBytes(StandardCharsets.UTF_8));
-        return new BackupRestorer(backup, false, storage, node, members, alone, beginsAtOnce, otherId);
+        return new BackupRestorer(backup, false, storagePath, nodeName, members, isStandalone, startsImmediately, otherId);
     }
 
     /** Returns the rules that the new cluster will start with. */
@@ -114,8 +114,8 @@ public final class BackupRestorer {
     }
 
     /** Returns the name of the node that will own the restored data directory. */
-    public String node() {
-        return node;
+    public String nodeName() {
+        return nodeName;
     }
 
     /** Returns all members of the new cluster. */
@@ -124,24 +124,24 @@ public final class BackupRestorer {
     }
 
     /** Returns the path of the data directory to create. */
-    public Path storage() {
-        return storage;
+    public Path storagePath() {
+        return storagePath;
     }
 
     /**
      * Returns the command line that starts the restored node.
      *
-     * @param before the command line that supplies all flags other than membership, node ID and storage path
+     * @param baseCommand the command line that supplies all flags other than membership, node ID and storage path
      */
-    public ServeCommandLine startLine(ServeCommandLine before) {
-        ServeCommandLine line = before.without(MEMBERSHIP)
-                .with("storage.path", storage.toString())
-                .with("cluster.node-id", node);
-        return alone ? line : line.with("cluster.initial-members", members.canonical());
+    public ServeCommandLine buildServeCommand(ServeCommandLine baseCommand) {
+        ServeCommandLine command = baseCommand.withoutFlags(MEMBERSHIP_FLAGS)
+                .withFlag("storage.path", storagePath.toString())
+                .withFlag("cluster.node-id", nodeName);
+        return isStandalone ? command : command.withFlag("cluster.initial-members", members.toCanonicalString());
     }
 
-    public BackupFile.Facts facts() {
-        return backup.facts();
+    public BackupFile.Metadata backupMetadata() {
+        return backup.metadata();
     }
 
     /** Returns the new cluster's ID. */
@@ -154,15 +154,15 @@ public final class BackupRestorer {
      *
      * @throws RefusedForSafetyException if data would be overwritten
      */
-    public void requireFree() throws IOException {
-        requireFree(storage);
+    public void requireEmptyTarget() throws IOException {
+        requireEmptyTarget(storagePath);
     }
 
-    private static void requireFree(Path target) throws IOException {
+    private static void requireEmptyTarget(Path target) throws IOException {
         if (!Files.exists(target)) {
             return;
         }
-        List<String> names = DataLayout.namesWithData(target);
+        List<String> names = DataLayout.listDataFileNames(target);
         if (!names.isEmpty()) {
             throw new RefusedForSafetyException(
                     "'" + target + "' is not empty, it has " + String.join(", ", names)
@@ -177,31 +177,31 @@ public final class BackupRestorer {
      * @throws RefusedForSafetyException if data would be overwritten
      */
     public void run() throws IOException {
-        DirectoryOwner owner = DirectoryOwner.of(storage);
-        makeIn(storage);
-        owner.take(storage);
-        owner.take(DataLayout.group(storage, clusterId.toString())); // may be behind a symlink to another disk
+        DirectoryOwner owner = DirectoryOwner.of(storagePath);
+        createDataDirectory(storagePath);
+        owner.chownRecursively(storagePath);
+        owner.chownRecursively(DataLayout.raftGroupDirectory(storagePath, clusterId.toString())); // may be behind a symlink to another disk
     }
 
     /**
      * Restores the backup into the open data directory of a node that has no cluster yet. The directory may contain
      * other files, and an interrupted restore can be retried.
      */
-    public void runIn(DataDirectory directory) throws IOException {
-        writeLog(directory.path());
-        directory.forgetFirstStart();
-        directory.mark(identity().used());
+    public void restoreInto(DataDirectory directory) throws IOException {
+        writeRaftStorage(directory.path());
+        directory.clearBootstrapState();
+        directory.writeIdentity(newIdentity().withRaftMetadata());
     }
 
     /**
-     * Creates the data directory at {@code target}, which is either {@link #storage} or a path that will be renamed to
+     * Creates the data directory at {@code target}, which is either {@link #storagePath} or a path that will be renamed to
      * it.
      */
-    void makeIn(Path target) throws IOException {
-        requireFree(target);
+    void createDataDirectory(Path target) throws IOException {
+        requireEmptyTarget(target);
         try (DataDirectory directory = DataDirectory.open(target)) {
-            writeLog(target);
-            directory.mark(identity().used());
+            writeRaftStorage(target);
+            directory.writeIdentity(newIdentity().withRaftMetadata());
         }
     }
 
@@ -209,35 +209,35 @@ public final class BackupRestorer {
      * Writes the Raft storage under a temporary name, and renames it when complete. A {@code raft} directory that the
      * operator has created is kept, even after a failure.
      */
-    private void writeLog(Path target) throws IOException {
-        Path raft = DataLayout.raft(target);
-        Path prepared = DataLayout.restoring(target);
-        Path unneeded = Files.exists(raft) ? prepared : raft;
-        WorkingCopy.delete(prepared);
+    private void writeRaftStorage(Path target) throws IOException {
+        Path raft = DataLayout.raftDirectory(target);
+        Path staging = DataLayout.restoreWorkDirectory(target);
+        Path toDelete = Files.exists(raft) ? staging : raft;
+        WorkingCopy.deleteRecursively(staging);
         try {
-            BackupManifest.Position position = facts().manifest().position();
-            RaftStorageInitializer.write(
-                    prepared,
+            BackupManifest.Position position = backupMetadata().manifest().position();
+            RaftStorageInitializer.initializeFromSnapshot(
+                    staging,
                     clusterId,
                     members,
                     position.term(),
                     position.index(),
-                    snapshot -> writeSnapshot(snapshot, DataLayout.live(prepared)));
-            Path group = DataLayout.group(target, clusterId.toString());
-            WorkingCopy.delete(group);
-            Files.move(DataLayout.group(prepared, clusterId.toString()), group);
+                    snapshot -> writeSnapshot(snapshot, DataLayout.liveStoreDirectory(staging)));
+            Path group = DataLayout.raftGroupDirectory(target, clusterId.toString());
+            WorkingCopy.deleteRecursively(group);
+            Files.move(DataLayout.raftGroupDirectory(staging, clusterId.toString()), group);
             DurableFile.sync(raft);
             DurableFile.sync(target);
-            unneeded = prepared;
+            toDelete = staging;
         } finally {
-            WorkingCopy.delete(unneeded);
+            WorkingCopy.deleteRecursively(toDelete);
         }
     }
 
-    private DataDirectory.Identity identity() {
-        DataDirectory.Identity restored = DataDirectory.Identity.restored(
-                node, clusterId.toString(), UUID.randomUUID().toString(), alone ? "" : members.canonical());
-        return beginsAtOnce ? restored.founding() : restored;
+    private DataDirectory.Identity newIdentity() {
+        DataDirectory.Identity restored = DataDirectory.Identity.forRestore(
+                nodeName, clusterId.toString(), UUID.randomUUID().toString(), isStandalone ? "" : members.toCanonicalString());
+        return startsImmediately ? restored.asActiveMember() : restored;
     }
 
     private void writeSnapshot(Path target, Path scratch) throws IOException {
@@ -255,26 +255,26 @@ public final class BackupRestorer {
                 removeRules(target, scratch);
             }
         } finally {
-            WorkingCopy.delete(scratch);
+            WorkingCopy.deleteRecursively(scratch);
         }
     }
 
     /** Verifies the written snapshot by loading it as the node will at startup. */
     private void requireReadable(Path snapshot, Path scratch) throws IOException {
-        WorkingCopy.make(Optional.of(snapshot), scratch);
+        WorkingCopy.create(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
-            BackupFile.requireAsPromised(facts().manifest(), store.load());
+            BackupFile.requireMatchesManifest(backupMetadata().manifest(), store.load());
         }
     }
 
     /** Verifies the written snapshot like {@link #requireReadable}, and rewrites it without the rules. */
     private void removeRules(Path snapshot, Path scratch) throws IOException {
-        WorkingCopy.make(Optional.of(snapshot), scratch);
+        WorkingCopy.create(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
-            GroupStore.Content content = store.load();
-            BackupFile.requireAsPromised(facts().manifest(), content);
-            WorkingCopy.delete(snapshot);
-            store.checkpoint(removeRules(content.groups()), content.appliedTerm(), snapshot);
+            GroupStore.LoadedState content = store.load();
+            BackupFile.requireMatchesManifest(backupMetadata().manifest(), content);
+            WorkingCopy.deleteRecursively(snapshot);
+            store.checkpoint(removeRules(content.view()), content.appliedTerm(), snapshot);
         }
     }
 
@@ -283,15 +283,15 @@ public final class BackupRestorer {
      * A rule change in progress is completed first, because new rules are not accepted until then.
      */
     private static StateView removeRules(StateView stored) {
-        StateView groups = stored;
-        while (groups.backlog().rules().isPresent()) {
-            Command step = new Command.Resume(groups.backlog().rules().get().id());
-            groups = CommandExecutor.tried(groups, step).next();
+        StateView view = stored;
+        while (view.backlog().rules().isPresent()) {
+            Command step = new Command.Resume(view.backlog().rules().get().id());
+            view = CommandExecutor.dryRun(view, step).next();
         }
-        if (!groups.rules().document().equals(Rules.NONE)) {
-            groups = CommandExecutor.tried(groups, new Command.SetRules(Rules.NONE))
+        if (!view.rules().document().equals(Rules.NONE)) {
+            view = CommandExecutor.dryRun(view, new Command.SetRules(Rules.NONE))
                     .next();
         }
-        return groups.at(stored.position().appliedIndex());
+        return view.withAppliedIndex(stored.position().appliedIndex());
     }
 }

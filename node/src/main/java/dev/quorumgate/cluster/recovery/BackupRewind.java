@@ -31,17 +31,17 @@ public final class BackupRewind {
      * earlier.
      */
     public BackupRewind(Path file, Instant now) throws IOException {
-        BackupFile.Verified backup = BackupFile.verified(file);
+        BackupFile.VerifiedBackup backup = BackupFile.loadAndVerify(file);
         this.file = file;
-        this.manifest = backup.facts().manifest();
-        this.limit = manifest.taken().isBefore(now) ? manifest.taken() : now;
+        this.manifest = backup.metadata().manifest();
+        this.limit = manifest.takenAt().isBefore(now) ? manifest.takenAt() : now;
         this.rewind = new TimeRewind(
                 manifest.position().timeNanos(), ChronoUnit.NANOS.between(Instant.EPOCH, limit), backup.expiry());
     }
 
     /** Returns how far the backup's cluster time lies in the future, or zero if there is nothing to rewind. */
-    public Duration ahead() {
-        return Duration.ofNanos(Math.max(0, rewind.latestNanos() - rewind.limitNanos()));
+    public Duration clusterTimeAhead() {
+        return Duration.ofNanos(Math.max(0, rewind.clusterTimeNanos() - rewind.actualTimeNanos()));
     }
 
     /**
@@ -51,19 +51,19 @@ public final class BackupRewind {
     public void writeTo(OutputStream out) throws IOException {
         StateView.Position position;
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
-            position = StoreLoader.rehash("the store in '" + file + "'", manifest.clusterId(), rewound(reader, 0));
+            position = StoreLoader.recomputeStateHash("the store in '" + file + "'", manifest.clusterId(), rewindRecords(reader, 0));
         }
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupWriter writer =
-                    new BackupWriter(out, manifest.rewound(position.timeNanos(), position.stateHash(), limit));
-            for (RecordCursor records = rewound(reader, position.stateHash()); records.next(); ) {
-                writer.record(records.key(), records.value());
+                    new BackupWriter(out, manifest.withRewoundTime(position.timeNanos(), position.stateHash(), limit));
+            for (RecordCursor records = rewindRecords(reader, position.stateHash()); records.next(); ) {
+                writer.addRecord(records.key(), records.value());
             }
             writer.finish();
         }
     }
 
-    private RecordCursor rewound(BackupReader reader, long stateHash) {
+    private RecordCursor rewindRecords(BackupReader reader, long stateHash) {
         return new RewoundRecords(new BackupFile.Cursor(reader), rewind, stateHash);
     }
 }

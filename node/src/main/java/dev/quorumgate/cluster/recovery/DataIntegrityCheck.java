@@ -23,13 +23,13 @@ public final class DataIntegrityCheck {
         }
         LogCheck.dryRun(directory.path(), identity.clusterId(), identity.id());
         LogReplay replay =
-                LogReplay.of(OfflineRaftStorage.in(directory.path(), identity.clusterId()), identity.clusterId());
-        if (!replay.damage().isEmpty()) {
-            throw new IOException(replay.damage().get(0) + ". " + DataLayout.SNAPSHOT_REMEDY);
+                LogReplay.of(OfflineRaftStorage.of(directory.path(), identity.clusterId()), identity.clusterId());
+        if (!replay.problems().isEmpty()) {
+            throw new IOException(replay.problems().get(0) + ". " + DataLayout.SNAPSHOT_REMEDY);
         }
-        ApplyFaults faults = replay.faults();
+        ApplyFaults faults = replay.collectFaults();
         if (!faults.isEmpty()) {
-            throw new IOException(faults.first() + ". " + NodeFaults.remedyForABug(directory.path()));
+            throw new IOException(faults.describeFirstFault() + ". " + NodeFaults.recoveryAdvice(directory.path()));
         }
     }
 }

@@ -17,10 +17,10 @@ import java.util.List;
  * because the node usually runs as another user and needs write access.
  */
 final class DirectoryOwner {
-    private final PosixFileAttributes model;
+    private final PosixFileAttributes ownership;
 
-    private DirectoryOwner(PosixFileAttributes model) {
-        this.model = model;
+    private DirectoryOwner(PosixFileAttributes ownership) {
+        this.ownership = ownership;
     }
 
     /** Returns the owner of {@code directory}, or of the directory in which it will be created. */
@@ -33,17 +33,17 @@ final class DirectoryOwner {
     }
 
     /** Recursively assigns a directory to this owner. Has no effect unless the process runs as root. */
-    void take(Path directory) throws IOException {
-        List<Path> all = new ArrayList<>();
-        collect(directory.toRealPath(), all);
-        for (Path each : all) {
+    void chownRecursively(Path directory) throws IOException {
+        List<Path> paths = new ArrayList<>();
+        collectPaths(directory.toRealPath(), paths);
+        for (Path path : paths) {
             PosixFileAttributeView view =
-                    Files.getFileAttributeView(each, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-            PosixFileAttributes now = view.readAttributes();
+                    Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            PosixFileAttributes current = view.readAttributes();
             try {
-                if (!now.owner().equals(model.owner()) || !now.group().equals(model.group())) {
-                    view.setGroup(model.group());
-                    view.setOwner(model.owner());
+                if (!current.owner().equals(ownership.owner()) || !current.group().equals(ownership.group())) {
+                    view.setGroup(ownership.group());
+                    view.setOwner(ownership.owner());
                 }
             } catch (FileSystemException e) {
                 return;
@@ -52,13 +52,13 @@ final class DirectoryOwner {
     }
 
     /** Collects {@code path} and its descendants. Skips {@code lost+found}, which only root may read. */
-    private static void collect(Path path, List<Path> all) throws IOException {
-        all.add(path);
+    private static void collectPaths(Path path, List<Path> paths) throws IOException {
+        paths.add(path);
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            try (DirectoryStream<Path> content =
-                    Files.newDirectoryStream(path, each -> !each.endsWith(DataLayout.OF_A_NEW_DISK))) {
-                for (Path each : content) {
-                    collect(each, all);
+            try (DirectoryStream<Path> children =
+                    Files.newDirectoryStream(path, child -> !child.endsWith(DataLayout.LOST_AND_FOUND))) {
+                for (Path child : children) {
+                    collectPaths(child, paths);
                 }
             }
         }

@@ -18,10 +18,10 @@ import java.util.OptionalLong;
  * @param identity the node and cluster that own the directory
  * @param term the node's last Raft term, or empty if unknown
  * @param snapshotIndex the log index of the newest snapshot
- * @param last the position of the last readable log entry
+ * @param lastEntry the position of the last readable log entry
  * @param configuration the cluster membership recorded in this directory
  * @param contents the data that would be stored if all entries were committed
- * @param damage one message for each corrupt or missing item
+ * @param problems one message for each corrupt or missing item
  * @param faults the commands that are missing from {@code contents} because they cannot be applied
  */
 public record DirectorySummary(
@@ -29,13 +29,13 @@ public record DirectorySummary(
         DataDirectory.Identity identity,
         OptionalLong term,
         OptionalLong snapshotIndex,
-        LogPosition last,
+        LogPosition lastEntry,
         ClusterConfiguration configuration,
         Contents contents,
-        List<String> damage,
+        List<String> problems,
         ApplyFaults faults) {
     public DirectorySummary {
-        damage = List.copyOf(damage);
+        problems = List.copyOf(problems);
     }
 
     /**
@@ -46,59 +46,59 @@ public record DirectorySummary(
     public record Contents(long groups, long series, long hash) {
         /** Returns the series count that is shown to users, which includes only pushed series. */
         public long pushedSeries() {
-            return StateView.pushedSeries(series, groups);
+            return StateView.pushedSeriesCount(series, groups);
         }
 
-        static Contents of(StateView groups) {
+        static Contents of(StateView view) {
             return new Contents(
-                    groups.byKey().size(),
-                    groups.seriesCount(),
-                    groups.position().comparableHash());
+                    view.byKey().size(),
+                    view.seriesCount(),
+                    view.position().comparableHash());
         }
     }
 
     /** Reads and summarizes a data directory, which must not be in use. */
     static DirectorySummary of(Path directory, DataDirectory.Identity identity) throws IOException {
-        OfflineRaftStorage raft = OfflineRaftStorage.in(directory, identity.clusterId());
+        OfflineRaftStorage raft = OfflineRaftStorage.of(directory, identity.clusterId());
         OptionalLong snapshotIndex = raft.snapshots().stream()
-                .mapToLong(snapshot -> snapshot.at().index())
+                .mapToLong(snapshot -> snapshot.position().index())
                 .findFirst();
-        OptionalLong term = raft.term();
-        LogReplay replay = LogReplay.storable(raft, identity.clusterId());
-        List<String> damage = new ArrayList<>(missing(identity, term, replay.last()));
-        long proven = raft.lastProven(identity.id());
-        if (replay.last().index() < proven && replay.damage().isEmpty()) {
-            damage.add(OfflineRaftStorage.endMissing(replay.last().index(), proven));
+        OptionalLong term = raft.readTerm();
+        LogReplay replay = LogReplay.replayWithReloadCheck(raft, identity.clusterId());
+        List<String> problems = new ArrayList<>(describeMissingState(identity, term, replay.lastEntry()));
+        long provenIndex = raft.knownAppliedIndex(identity.id());
+        if (replay.lastEntry().index() < provenIndex && replay.problems().isEmpty()) {
+            problems.add(OfflineRaftStorage.missingTailMessage(replay.lastEntry().index(), provenIndex));
         }
-        damage.addAll(replay.damage());
+        problems.addAll(replay.problems());
         return new DirectorySummary(
                 directory,
                 identity,
                 term,
                 snapshotIndex,
-                replay.last(),
+                replay.lastEntry(),
                 replay.configuration(),
-                Contents.of(replay.groups()),
-                damage,
-                replay.faults());
+                Contents.of(replay.state()),
+                problems,
+                replay.collectFaults());
     }
 
     /** Returns the reasons why the directory may lack some of its node's votes or data. */
-    private static List<String> missing(DataDirectory.Identity identity, OptionalLong term, LogPosition last) {
-        List<String> missing = new ArrayList<>();
-        if (!identity.founded()) {
-            missing.add(
+    private static List<String> describeMissingState(DataDirectory.Identity identity, OptionalLong term, LogPosition lastEntry) {
+        List<String> reasons = new ArrayList<>();
+        if (!identity.hasParticipated()) {
+            reasons.add(
                     "its node never participated in the cluster with this directory, so the directory has no earlier votes or data");
         }
         if (identity.state() == DataDirectory.Identity.State.REMOVED) {
-            missing.add("its node was removed from the cluster");
+            reasons.add("its node was removed from the cluster");
         }
         if (term.isEmpty()) {
-            missing.add("the file 'raft-meta' is missing, or does not contain the vote of its node");
+            reasons.add("the file 'raft-meta' is missing, or does not contain the vote of its node");
         }
-        if (last.equals(LogPosition.START)) {
-            missing.add("there is neither a snapshot nor a log, or this user cannot read them");
+        if (lastEntry.equals(LogPosition.START)) {
+            reasons.add("there is neither a snapshot nor a log, or this user cannot read them");
         }
-        return missing;
+        return reasons;
     }
 }

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * cannot be moved, as with the root of a volume, its contents are replaced instead, and the archive is a subdirectory.
  */
 final class DirectorySwap {
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-    private static final String COPY = ".before-recovery-";
+    private static final String ARCHIVE_INFIX = ".before-recovery-";
 
     private final Path directory;
 
@@ -37,9 +37,9 @@ final class DirectorySwap {
     /** Prepares to swap an existing directory. If the path is a symbolic link, its target is swapped. */
     DirectorySwap(Path directory, Instant now) throws IOException {
         this.directory = directory.toRealPath();
-        Path above = Objects.requireNonNullElse(this.directory.getParent(), this.directory);
-        boolean isMovable = deviceOf(this.directory).equals(deviceOf(above)) && Files.isWritable(above);
-        this.parent = isMovable ? above : this.directory;
+        Path realParent = Objects.requireNonNullElse(this.directory.getParent(), this.directory);
+        boolean isMovable = deviceOf(this.directory).equals(deviceOf(realParent)) && Files.isWritable(realParent);
+        this.parent = isMovable ? realParent : this.directory;
         this.now = now;
     }
 
@@ -48,39 +48,39 @@ final class DirectorySwap {
     }
 
     /** Returns the path to which the original directory will be moved. */
-    Path copy() {
-        return beside(COPY + TIME.format(now));
+    Path archivePath() {
+        return pathWithSuffix(ARCHIVE_INFIX + TIMESTAMP_FORMAT.format(now));
     }
 
     /** Returns the path where the new directory must be created. */
-    Path prepared() {
-        return beside(".recovering");
+    Path stagingPath() {
+        return pathWithSuffix(".recovering");
     }
 
-    Path beside(String suffix) {
+    Path pathWithSuffix(String suffix) {
         return parent.resolve(directory.getFileName() + suffix);
     }
 
     /** Returns the original directory that the latest swap of {@code directory} archived, if any. */
-    static Optional<Path> copyOf(Path directory) throws IOException {
-        return copyIn(directory.toAbsolutePath().normalize().getParent(), directory);
+    static Optional<Path> findLatestArchive(Path directory) throws IOException {
+        return findLatestArchiveIn(directory.toAbsolutePath().normalize().getParent(), directory);
     }
 
-    private static Optional<Path> copyIn(@Nullable Path parent, Path directory) throws IOException {
+    private static Optional<Path> findLatestArchiveIn(@Nullable Path parent, Path directory) throws IOException {
         if (parent == null || !Files.isDirectory(parent)) {
             return Optional.empty();
         }
         try (Stream<Path> siblings = Files.list(parent)) {
-            return siblings.filter(each -> each.getFileName().toString().startsWith(directory.getFileName() + COPY))
+            return siblings.filter(each -> each.getFileName().toString().startsWith(directory.getFileName() + ARCHIVE_INFIX))
                     .max(Comparator.naturalOrder());
         }
     }
 
     /** Throws if the directory archived by an earlier recovery still exists. */
-    void requireFirst() throws IOException {
-        Optional<Path> before = copyIn(parent, directory);
-        if (before.isPresent() && Files.exists(DataLayout.raft(before.get()))) {
-            throw new RefusedForSafetyException("'" + directory + "' was recovered before: there is '" + before.get()
+    void requireNoEarlierRecovery() throws IOException {
+        Optional<Path> archive = findLatestArchiveIn(parent, directory);
+        if (archive.isPresent() && Files.exists(DataLayout.raftDirectory(archive.get()))) {
+            throw new RefusedForSafetyException("'" + directory + "' was recovered before: there is '" + archive.get()
                     + "'. To repeat the recovery, "
                     + (parent.equals(directory)
                             ? "put the content of that copy back"
@@ -92,18 +92,18 @@ final class DirectorySwap {
     /** Swaps the directories. On failure, the original stays in place. */
     void run() throws IOException {
         if (parent.equals(directory)) {
-            exchangeContent();
+            swapContents();
             return;
         }
         try {
-            Files.move(directory, copy(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(directory, archivePath(), StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
-            throw cannotBeMoved(FileFailure.describe(e));
+            throw cannotMoveError(FileFailure.describe(e));
         }
         try {
-            Files.move(prepared(), directory, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(stagingPath(), directory, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | RuntimeException | Error e) {
-            Files.move(copy(), directory, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(archivePath(), directory, StandardCopyOption.ATOMIC_MOVE);
             throw e;
         }
     }
@@ -112,32 +112,32 @@ final class DirectorySwap {
      * Swaps the contents of a directory that cannot be moved. The steps are ordered so that the directory looks neither
      * empty nor complete until the end, which keeps a node from starting after an interrupted swap.
      */
-    private void exchangeContent() throws IOException {
-        Files.createDirectory(copy());
+    private void swapContents() throws IOException {
+        Files.createDirectory(archivePath());
         boolean isEmptied = false;
         try {
-            Files.copy(DataLayout.identity(directory), DataLayout.identity(copy()), StandardCopyOption.COPY_ATTRIBUTES);
-            moveContent(directory, copy());
+            Files.copy(DataLayout.identityFile(directory), DataLayout.identityFile(archivePath()), StandardCopyOption.COPY_ATTRIBUTES);
+            moveContent(directory, archivePath());
             isEmptied = true;
-            DurableFile.sync(copy());
-            moveContent(prepared(), directory);
-            Files.move(DataLayout.identity(prepared()), DataLayout.identity(directory), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.sync(archivePath());
+            moveContent(stagingPath(), directory);
+            Files.move(DataLayout.identityFile(stagingPath()), DataLayout.identityFile(directory), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (isEmptied) {
-                moveContent(directory, prepared());
+                moveContent(directory, stagingPath());
             }
-            moveContent(copy(), directory);
-            Files.deleteIfExists(DataLayout.identity(copy()));
-            Files.delete(copy());
-            throw cannotBeMoved(FileFailure.describe(e));
+            moveContent(archivePath(), directory);
+            Files.deleteIfExists(DataLayout.identityFile(archivePath()));
+            Files.delete(archivePath());
+            throw cannotMoveError(FileFailure.describe(e));
         }
-        WorkingCopy.delete(prepared());
+        WorkingCopy.deleteRecursively(stagingPath());
     }
 
     private static void moveContent(Path from, Path to) throws IOException {
-        for (Path each : DataLayout.content(from)) {
-            if (Files.exists(each)) {
-                Files.move(each, to.resolve(from.relativize(each)), StandardCopyOption.ATOMIC_MOVE);
+        for (Path path : DataLayout.dataPaths(from)) {
+            if (Files.exists(path)) {
+                Files.move(path, to.resolve(from.relativize(path)), StandardCopyOption.ATOMIC_MOVE);
             }
         }
     }
@@ -151,8 +151,8 @@ final class DirectorySwap {
         return Files.getAttribute(path, "unix:dev");
     }
 
-    private RefusedForSafetyException cannotBeMoved(String why) {
-        return new RefusedForSafetyException("'" + directory + "' cannot be moved aside: " + why
+    private RefusedForSafetyException cannotMoveError(String reason) {
+        return new RefusedForSafetyException("'" + directory + "' cannot be moved aside: " + reason
                 + ". Copy it to another disk (cp -a) and recover the copy; then move the content of '" + directory
                 + "' away, and restore the file .recovered.qgb next to the copy to it: quorumgate backup restore");
     }

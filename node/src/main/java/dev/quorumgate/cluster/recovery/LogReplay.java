@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.logfile.OfflineLog;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
-import dev.quorumgate.cluster.raft.logfile.PartialEntry;
+import dev.quorumgate.cluster.raft.logfile.PartiallyDecodedEntry;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.state.apply.CommandExecutor;
@@ -23,7 +23,7 @@ import java.util.List;
  * loads the newest usable snapshot and applies the subsequent entries. Commands that cannot be applied are skipped and
  * reported. The snapshots and the log are not modified.
  */
-final class LogReplay implements OfflineLog.Entries {
+final class LogReplay implements OfflineLog.EntryVisitor {
     /**
      * The number of entries between checks that the state can be saved and reloaded. The check is too slow to run after
      * every entry.
@@ -34,12 +34,12 @@ final class LogReplay implements OfflineLog.Entries {
     private final SkippingExecutor executor;
     private final int pendingMax;
     private final List<Batch> pending = new ArrayList<>();
-    private final List<String> damage = new ArrayList<>();
-    private StateView groups = StateView.EMPTY;
-    private LogPosition last = LogPosition.START;
+    private final List<String> problems = new ArrayList<>();
+    private StateView state = StateView.EMPTY;
+    private LogPosition lastEntry = LogPosition.START;
     private ClusterConfiguration configuration = ClusterConfiguration.NONE;
 
-    private LogReplay(TemporaryStore store, SkippingExecutor.Check check, int pendingMax) {
+    private LogReplay(TemporaryStore store, SkippingExecutor.StateValidator check, int pendingMax) {
         this.store = store;
         this.executor = new SkippingExecutor(CommandExecutor::apply, check);
         this.pendingMax = pendingMax;
@@ -52,52 +52,52 @@ final class LogReplay implements OfflineLog.Entries {
      *     is unreadable for a reason other than corruption; the message gives the reason
      */
     static LogReplay of(OfflineRaftStorage raft, String clusterId) throws IOException {
-        return new LogReplay(new TemporaryStore(raft.live(), clusterId), view -> {}, 1).read(raft);
+        return new LogReplay(new TemporaryStore(raft.liveStoreDirectory(), clusterId), view -> {}, 1).replay(raft);
     }
 
     /**
      * Replays the log like {@link #of}, but also skips commands that produce a state that cannot be saved and reloaded.
      */
-    static LogReplay storable(OfflineRaftStorage raft, String clusterId) throws IOException {
+    static LogReplay replayWithReloadCheck(OfflineRaftStorage raft, String clusterId) throws IOException {
         LogReplay replay = of(raft, clusterId);
         TemporaryStore store = replay.store;
         try {
-            replay.groups = store.reload(replay::releaseGroups);
+            replay.state = store.saveAndReload(replay::releaseState);
             return replay;
         } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
-            return new LogReplay(store, view -> store.reload(() -> view), ENTRIES_PER_CHECK).read(raft);
+            return new LogReplay(store, view -> store.saveAndReload(() -> view), ENTRIES_PER_CHECK).replay(raft);
         } catch (IOException e) {
             return of(raft, clusterId); // a nearly full disk must not prevent a plan; a recovery verifies its output
         }
     }
 
-    private StateView releaseGroups() {
-        StateView released = groups;
-        groups = StateView.EMPTY;
+    private StateView releaseState() {
+        StateView released = state;
+        state = StateView.EMPTY;
         return released;
     }
 
-    private LogReplay read(OfflineRaftStorage raft) throws IOException {
+    private LogReplay replay(OfflineRaftStorage raft) throws IOException {
         configuration = raft.appliedConfiguration().orElse(ClusterConfiguration.NONE);
-        loadNewestUsable(raft.snapshots());
-        raft.log().read(last, this).ifPresent(damage::add);
-        applyPending();
-        groups = groups.at(last.index());
+        loadNewestUsableSnapshot(raft.snapshots());
+        raft.openLog().read(lastEntry, this).ifPresent(problems::add);
+        applyPendingEntries();
+        state = state.withAppliedIndex(lastEntry.index());
         return this;
     }
 
-    private void loadNewestUsable(List<SnapshotDirectory> snapshots) throws IOException {
+    private void loadNewestUsableSnapshot(List<SnapshotDirectory> snapshots) throws IOException {
         for (SnapshotDirectory snapshot : snapshots) {
             try {
                 StateView loaded = store.load(snapshot.path());
-                requireIndex(snapshot, loaded);
-                groups = loaded;
-                last = snapshot.at();
+                requireSnapshotIndex(snapshot, loaded);
+                state = loaded;
+                lastEntry = snapshot.position();
                 return;
             } catch (CorruptStoreException e) {
-                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e.getMessage());
+                problems.add("snapshot '" + snapshot.path() + "' is unusable: " + e.getMessage());
             } catch (RuntimeException | StackOverflowError | AssertionError e) {
-                damage.add("snapshot '" + snapshot.path() + "' is unusable: " + e);
+                problems.add("snapshot '" + snapshot.path() + "' is unusable: " + e);
             } catch (NewerFormatException e) {
                 throw e; // an older snapshot would only be a guess at what the newer version stored
             } catch (IOException e) {
@@ -113,25 +113,25 @@ final class LogReplay implements OfflineLog.Entries {
      * Checks that the loaded state has the snapshot's log index, because RocksDB opens a directory that lacks its main
      * files as a new, empty store.
      */
-    private static void requireIndex(SnapshotDirectory snapshot, StateView groups) throws CorruptStoreException {
-        if (groups.position().appliedIndex() != snapshot.at().index()) {
+    private static void requireSnapshotIndex(SnapshotDirectory snapshot, StateView state) throws CorruptStoreException {
+        if (state.position().appliedIndex() != snapshot.position().index()) {
             throw new CorruptStoreException(
-                    "it holds index " + groups.position().appliedIndex());
+                    "it holds index " + state.position().appliedIndex());
         }
     }
 
-    ApplyFaults faults() throws IOException {
-        return executor.faults(groups, Instant.now());
+    ApplyFaults collectFaults() throws IOException {
+        return executor.collectFaults(state, Instant.now());
     }
 
     /** Returns the state as of the last readable log entry. */
-    StateView groups() {
-        return groups;
+    StateView state() {
+        return state;
     }
 
     /** Returns the position of the last readable log entry. */
-    LogPosition last() {
-        return last;
+    LogPosition lastEntry() {
+        return lastEntry;
     }
 
     /** Returns the cluster membership from the latest configuration entry. */
@@ -140,38 +140,38 @@ final class LogReplay implements OfflineLog.Entries {
     }
 
     /** Returns one message for each corrupt or missing part of the snapshots and the log. */
-    List<String> damage() {
-        return List.copyOf(damage);
+    List<String> problems() {
+        return List.copyOf(problems);
     }
 
     /** Writes the replayed state as a snapshot to {@code target}, which must not exist. */
-    void checkpoint(Path target) throws IOException {
-        store.checkpoint(groups, last.term(), target);
+    void writeCheckpoint(Path target) throws IOException {
+        store.writeCheckpoint(state, lastEntry.term(), target);
     }
 
     @Override
-    public void batch(LogPosition at, PartialEntry entry) throws IOException {
-        entry.unreadable().forEach(each -> executor.add(SkippedCommand.of(entry.batch(), each.kind(), each.fault())));
+    public void onBatch(LogPosition position, PartiallyDecodedEntry entry) throws IOException {
+        entry.undecodableCommands().forEach(each -> executor.recordSkipped(SkippedCommand.of(entry.batch(), each.kind(), each.fault())));
         pending.add(entry.batch());
         if (pending.size() == pendingMax) {
-            applyPending();
+            applyPendingEntries();
         }
-        last = at;
+        lastEntry = position;
     }
 
     @Override
-    public void configuration(LogPosition at, ClusterConfiguration members) {
+    public void onConfiguration(LogPosition position, ClusterConfiguration members) {
         configuration = members.index() > configuration.index() ? members : configuration;
-        other(at);
+        onInternalEntry(position);
     }
 
     @Override
-    public void other(LogPosition at) {
-        last = at;
+    public void onInternalEntry(LogPosition position) {
+        lastEntry = position;
     }
 
-    private void applyPending() throws IOException {
-        groups = executor.apply(groups, pending);
+    private void applyPendingEntries() throws IOException {
+        state = executor.apply(state, pending);
         pending.clear();
     }
 }

@@ -23,7 +23,7 @@ import java.time.Instant;
  */
 public final class Recovery {
     private final RecoveryPlan plan;
-    private final DirectorySwap exchange;
+    private final DirectorySwap swap;
     private final String version;
     private final Instant now;
 
@@ -34,37 +34,37 @@ public final class Recovery {
      */
     public Recovery(RecoveryPlan plan, String version, Instant now) throws IOException {
         this.plan = plan;
-        this.exchange = new DirectorySwap(plan.best().directory(), now);
+        this.swap = new DirectorySwap(plan.bestDirectory().directory(), now);
         this.version = version;
         this.now = now;
     }
 
     /** Creates the restorer for the new data directory, and thereby determines the new cluster's members. */
-    public interface Restoring {
-        BackupRestorer of(Path file, Path storage) throws IOException;
+    public interface RestorerFactory {
+        BackupRestorer create(Path backupFile, Path storage) throws IOException;
     }
 
     /**
      * The result of a completed recovery.
      *
-     * @param file the backup file, from which further members can be restored
-     * @param copy the new location of the unchanged original directory
+     * @param backupFile the backup file, from which further members can be restored
+     * @param archivePath the new location of the unchanged original directory
      */
-    public record Done(Path file, Path copy, BackupRestorer restore) {}
+    public record Result(Path backupFile, Path archivePath, BackupRestorer restorer) {}
 
     /** Returns the directory that will be replaced. */
     public Path directory() {
-        return exchange.directory();
+        return swap.directory();
     }
 
     /** Returns the path of the backup file that will be created. */
-    public Path file() {
-        return exchange.beside(".recovered.qgb");
+    public Path backupFile() {
+        return swap.pathWithSuffix(".recovered.qgb");
     }
 
     /** Returns the path to which the old directory will be moved. */
-    public Path copy() {
-        return exchange.copy();
+    public Path archivePath() {
+        return swap.archivePath();
     }
 
     /**
@@ -72,13 +72,13 @@ public final class Recovery {
      *
      * @throws RefusedForSafetyException if either check fails
      */
-    public void requirePossible() throws IOException {
-        if (plan.last().equals(LogPosition.START)) {
+    public void requireRecoverable() throws IOException {
+        if (plan.lastEntry().equals(LogPosition.START)) {
             throw new RefusedForSafetyException("'" + directory() + "' has no data for a new cluster: "
-                    + String.join("; ", plan.best().damage()));
+                    + String.join("; ", plan.bestDirectory().problems()));
         }
-        if (plan.best().faults().isEmpty()) { // a fault can recur if a client retries its request after a recovery
-            exchange.requireFirst();
+        if (plan.bestDirectory().faults().isEmpty()) { // a fault can recur if a client retries its request after a recovery
+            swap.requireNoEarlierRecovery();
         }
     }
 
@@ -87,77 +87,77 @@ public final class Recovery {
      *
      * @throws RefusedForSafetyException if the recovery is not possible, in which case nothing has changed
      */
-    public Done apply(Restoring restoring) throws IOException {
-        requirePossible();
-        BackupRestorer restore;
+    public Result apply(RestorerFactory restorerFactory) throws IOException {
+        requireRecoverable();
+        BackupRestorer restorer;
         try {
             writeBackup();
-            restore = restoring.of(file(), directory());
-            WorkingCopy.delete(exchange.prepared()); // left by a killed process
-            restore.makeIn(exchange.prepared());
-            DirectoryOwner.of(directory()).take(exchange.prepared());
-            exchange.run();
+            restorer = restorerFactory.create(backupFile(), directory());
+            WorkingCopy.deleteRecursively(swap.stagingPath()); // left by a killed process
+            restorer.createDataDirectory(swap.stagingPath());
+            DirectoryOwner.of(directory()).chownRecursively(swap.stagingPath());
+            swap.run();
         } catch (IOException | RuntimeException | Error e) {
-            WorkingCopy.delete(exchange.prepared());
-            Files.deleteIfExists(file());
+            WorkingCopy.deleteRecursively(swap.stagingPath());
+            Files.deleteIfExists(backupFile());
             throw e;
         }
-        exchange.sync();
-        return new Done(file(), copy(), restore);
+        swap.sync();
+        return new Result(backupFile(), archivePath(), restorer);
     }
 
     private void writeBackup() throws IOException {
-        DirectorySummary best = plan.best();
+        DirectorySummary best = plan.bestDirectory();
         String clusterId = best.identity().clusterId();
-        OfflineRaftStorage raft = OfflineRaftStorage.in(directory(), clusterId);
+        OfflineRaftStorage raft = OfflineRaftStorage.of(directory(), clusterId);
         Path checkpoint = directory().resolve("recovering");
-        Path unfinished = exchange.beside(".recovered.qgb.part");
-        WorkingCopy.delete(checkpoint);
+        Path partialFile = swap.pathWithSuffix(".recovered.qgb.part");
+        WorkingCopy.deleteRecursively(checkpoint);
         LogReplay replay =
-                plan.best().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.storable(raft, clusterId);
-        try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            requireAsPlanned(replay);
-            replay.checkpoint(checkpoint);
+                plan.bestDirectory().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.replayWithReloadCheck(raft, clusterId);
+        try (FileOutputStream out = new FileOutputStream(partialFile.toFile())) {
+            requireMatchesPlan(replay);
+            replay.writeCheckpoint(checkpoint);
             try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, directory())) {
                 BufferedOutputStream buffered = new BufferedOutputStream(out);
-                BackupWriter writer = new BackupWriter(buffered, manifest(replay, store.about()));
+                BackupWriter writer = new BackupWriter(buffered, buildManifest(replay, store.readMetadata()));
                 while (store.next()) {
-                    writer.record(store.key(), store.value());
+                    writer.addRecord(store.key(), store.value());
                 }
                 writer.finish();
             }
             out.getFD().sync();
-            Files.move(unfinished, file(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(partialFile, backupFile(), StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            WorkingCopy.delete(checkpoint);
-            Files.deleteIfExists(unfinished);
+            WorkingCopy.deleteRecursively(checkpoint);
+            Files.deleteIfExists(partialFile);
         }
     }
 
-    private void requireAsPlanned(LogReplay replay) throws IOException {
-        if (!replay.last().equals(plan.last())
-                || !DirectorySummary.Contents.of(replay.groups())
-                        .equals(plan.best().contents())) {
+    private void requireMatchesPlan(LogReplay replay) throws IOException {
+        if (!replay.lastEntry().equals(plan.lastEntry())
+                || !DirectorySummary.Contents.of(replay.state())
+                        .equals(plan.bestDirectory().contents())) {
             throw new IOException("'" + directory() + "' has changed since the plan was made; plan again");
         }
     }
 
-    private BackupManifest manifest(LogReplay replay, ReadOnlyStore.About about) {
-        StateView.Position position = replay.groups().position();
+    private BackupManifest buildManifest(LogReplay replay, ReadOnlyStore.Metadata storeInfo) {
+        StateView.Position position = replay.state().position();
         return new BackupManifest(
-                about.clusterId(),
-                plan.best().identity().node(),
+                storeInfo.clusterId(),
+                plan.bestDirectory().identity().node(),
                 new BackupManifest.Position(
-                        replay.last().term(),
-                        replay.last().index(),
+                        replay.lastEntry().term(),
+                        replay.lastEntry().index(),
                         position.sequence(),
                         position.timeNanos(),
                         position.stateHash()),
-                replay.groups().byKey().size(),
-                replay.groups().seriesCount(),
+                replay.state().byKey().size(),
+                replay.state().seriesCount(),
                 now,
                 version,
-                about.formatVersion(),
-                plan.configuration().all().stream().map(Member::toString).toList());
+                storeInfo.formatVersion(),
+                plan.configuration().allMembers().stream().map(Member::toString).toList());
     }
 }

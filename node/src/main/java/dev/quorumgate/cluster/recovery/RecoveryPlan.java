@@ -15,74 +15,74 @@ import java.util.stream.Collectors;
  * Describes the cluster that a recovery would create from the surviving data directories, and the data that would be
  * lost.
  *
- * @param surveys the summaries of all directories, in the order given
- * @param best the directory with the most up-to-date log; ties are broken by the fewest skipped commands, then by node
+ * @param summaries the summaries of all directories, in the order given
+ * @param bestDirectory the directory with the most up-to-date log; ties are broken by the fewest skipped commands, then by node
  *     name
  * @param configuration the membership in the best directory or, if that directory is corrupt, the latest membership in
  *     any directory
- * @param intact the voters whose directories are present and intact; during a membership change, both old and new
+ * @param intactVoters the voters whose directories are present and intact; during a membership change, both old and new
  *     voters count
- * @param missing the voters whose directories are missing or corrupt
+ * @param missingVoters the voters whose directories are missing or corrupt
  */
 public record RecoveryPlan(
-        List<DirectorySummary> surveys,
-        DirectorySummary best,
+        List<DirectorySummary> summaries,
+        DirectorySummary bestDirectory,
         ClusterConfiguration configuration,
-        List<Member> intact,
-        List<Member> missing) {
+        List<Member> intactVoters,
+        List<Member> missingVoters) {
     /** Creates a plan from one or more directories, each from a different node. */
-    static RecoveryPlan of(List<DirectorySummary> surveys) throws RefusedForSafetyException {
-        requireOneCluster(surveys);
-        DirectorySummary best = surveys.stream()
-                .max(Comparator.comparing(DirectorySummary::last)
-                        .thenComparing(survey -> survey.faults().skipped().size(), Comparator.reverseOrder())
-                        .thenComparing(survey -> survey.identity().node(), Comparator.reverseOrder()))
+    static RecoveryPlan of(List<DirectorySummary> summaries) throws RefusedForSafetyException {
+        requireOneCluster(summaries);
+        DirectorySummary bestDirectory = summaries.stream()
+                .max(Comparator.comparing(DirectorySummary::lastEntry)
+                        .thenComparing(summary -> summary.faults().skipped().size(), Comparator.reverseOrder())
+                        .thenComparing(summary -> summary.identity().node(), Comparator.reverseOrder()))
                 .orElseThrow(() -> new RefusedForSafetyException("no data directory was given"));
-        ClusterConfiguration configuration = best.damage().isEmpty()
-                ? best.configuration() // other logs may end with an uncommitted configuration
-                : surveys.stream()
+        ClusterConfiguration configuration = bestDirectory.problems().isEmpty()
+                ? bestDirectory.configuration() // other logs may end with an uncommitted configuration
+                : summaries.stream()
                         .map(DirectorySummary::configuration)
                         .max(Comparator.comparingLong(ClusterConfiguration::index))
                         .orElse(ClusterConfiguration.NONE);
-        Set<NodeId> healthy = surveys.stream()
-                .filter(survey -> survey.damage().isEmpty())
-                .map(survey -> survey.identity().id())
+        Set<NodeId> intactNodeIds = summaries.stream()
+                .filter(summary -> summary.problems().isEmpty())
+                .map(summary -> summary.identity().id())
                 .collect(Collectors.toCollection(TreeSet::new));
         return new RecoveryPlan(
-                List.copyOf(surveys),
-                best,
+                List.copyOf(summaries),
+                bestDirectory,
                 configuration,
                 configuration.allVoters().stream()
-                        .filter(voter -> healthy.contains(voter.id()))
+                        .filter(voter -> intactNodeIds.contains(voter.id()))
                         .toList(),
                 configuration.allVoters().stream()
-                        .filter(voter -> !healthy.contains(voter.id()))
+                        .filter(voter -> !intactNodeIds.contains(voter.id()))
                         .toList());
     }
 
-    private static void requireOneCluster(List<DirectorySummary> surveys) throws RefusedForSafetyException {
-        List<String> clusters = surveys.stream()
-                .map(survey -> survey.identity().clusterId())
+    private static void requireOneCluster(List<DirectorySummary> summaries) throws RefusedForSafetyException {
+        List<String> clusters = summaries.stream()
+                .map(summary -> summary.identity().clusterId())
                 .distinct()
                 .toList();
         if (clusters.size() > 1) {
             throw new RefusedForSafetyException("the directories belong to different clusters: "
-                    + surveys.stream()
-                            .map(survey -> "'" + survey.directory() + "' to "
-                                    + survey.identity().clusterId())
+                    + summaries.stream()
+                            .map(summary -> "'" + summary.directory() + "' to "
+                                    + summary.identity().clusterId())
                             .collect(Collectors.joining(", "))
                     + "; use those of one cluster");
         }
     }
 
     /** Returns the position of the last log entry that the new cluster would have. */
-    public LogPosition last() {
-        return best.last();
+    public LogPosition lastEntry() {
+        return bestDirectory.lastEntry();
     }
 
     /** Returns the number of voters that must have an entry before it is acknowledged. */
-    public int majority() {
-        return QuorumSafety.majorityOf(configuration.voters().size());
+    public int quorumSize() {
+        return QuorumSafety.quorumSizeOf(configuration.voters().size());
     }
 
     /**
@@ -90,56 +90,56 @@ public record RecoveryPlan(
      * this holds if every possible quorum includes an intact directory. As in Raft elections, the most up-to-date log
      * then contains all acknowledged entries.
      */
-    public boolean holdsAllAcknowledged() {
-        return !configuration.voters().isEmpty() && configuration.isInEachMajority(intactIds());
+    public boolean hasAllAcknowledgedEntries() {
+        return !configuration.voters().isEmpty() && configuration.intersectsEveryQuorum(intactVoterIds());
     }
 
     /** Returns whether starting the nodes of the given directories would restore the quorum without a recovery. */
-    public boolean isMajorityHere() {
-        return isMajority(startable());
+    public boolean hasStartableQuorum() {
+        return isQuorum(startableVoters());
     }
 
     /**
      * Returns the intact voters that can apply their logs. The set is empty if the most up-to-date log has a failing
      * entry, which all voters would receive.
      */
-    Set<NodeId> startable() {
-        return surveys.stream()
-                .filter(survey -> survey.faults().isEmpty() && best.faults().isEmpty())
-                .map(survey -> survey.identity().id())
-                .filter(intactIds()::contains)
+    Set<NodeId> startableVoters() {
+        return summaries.stream()
+                .filter(summary -> summary.faults().isEmpty() && bestDirectory.faults().isEmpty())
+                .map(summary -> summary.identity().id())
+                .filter(intactVoterIds()::contains)
                 .collect(Collectors.toSet());
     }
 
     /** Returns whether the given members form a quorum, or false if the voters are unknown. */
-    boolean isMajority(Set<NodeId> members) {
-        return !configuration.voters().isEmpty() && configuration.isMajority(members);
+    boolean isQuorum(Set<NodeId> members) {
+        return !configuration.voters().isEmpty() && configuration.isQuorum(members);
     }
 
-    private Set<NodeId> intactIds() {
-        return intact.stream().map(Member::id).collect(Collectors.toSet());
+    private Set<NodeId> intactVoterIds() {
+        return intactVoters.stream().map(Member::id).collect(Collectors.toSet());
     }
 
     /** Returns a human-readable description of the data that the recovery would lose. */
-    public String loss() {
-        int skipped = best.faults().skipped().size();
+    public String describeDataLoss() {
+        int skipped = bestDirectory.faults().skipped().size();
         return skipped == 0
-                ? lossOfEntries()
+                ? describeLostEntries()
                 : "the commands that cannot be applied (" + skipped + " listed as skipped); apart from that, "
-                        + lossOfEntries();
+                        + describeLostEntries();
     }
 
-    private String lossOfEntries() {
+    private String describeLostEntries() {
         if (configuration.voters().isEmpty()) {
             return "it is unknown what is missing: no directory has a list of the members";
         }
-        if (isMajorityHere()) {
+        if (hasStartableQuorum()) {
             return "nothing that was acknowledged: a majority of the voters is here";
         }
-        String others = missing.stream().map(Member::name).collect(Collectors.joining(", "));
-        return holdsAllAcknowledged()
+        String missingNames = missingVoters.stream().map(Member::name).collect(Collectors.joining(", "));
+        return hasAllAcknowledgedEntries()
                 ? "nothing that was acknowledged: every majority of the voters includes one of these directories"
-                : "any entries that only " + others + " had after entry " + last().index()
+                : "any entries that only " + missingNames + " had after entry " + lastEntry().index()
                         + "; it is unknown how much, if anything";
     }
 }

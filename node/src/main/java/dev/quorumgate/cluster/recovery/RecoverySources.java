@@ -27,39 +27,39 @@ public final class RecoverySources implements Closeable {
      * @throws RefusedForSafetyException if a directory is in use
      * @throws IOException if a directory is missing or not writable
      */
-    public static RecoverySources take(List<Path> paths) throws IOException {
-        List<DataDirectory> taken = new ArrayList<>();
+    public static RecoverySources lock(List<Path> paths) throws IOException {
+        List<DataDirectory> locked = new ArrayList<>();
         try {
             for (Path path : paths) {
-                taken.add(take(path));
+                locked.add(lock(path));
             }
-            return new RecoverySources(taken);
+            return new RecoverySources(locked);
         } catch (IOException | RuntimeException e) {
-            for (DataDirectory directory : taken) {
+            for (DataDirectory directory : locked) {
                 directory.close();
             }
             throw e;
         }
     }
 
-    private static DataDirectory take(Path path) throws IOException {
+    private static DataDirectory lock(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            Optional<Path> before = DirectorySwap.copyOf(path);
+            Optional<Path> archive = DirectorySwap.findLatestArchive(path);
             throw new IOException("there is no data directory '" + path + "'"
-                    + before.map(copy -> ", but '" + copy
+                    + archive.map(copy -> ", but '" + copy
                                     + "': a recovery was interrupted after it had moved the directory aside. Put it back (mv "
                                     + copy + " " + path + "), and recover it again")
                             .orElse(""));
         }
-        Optional<DataDirectory> directory = open(path);
+        Optional<DataDirectory> directory = tryOpen(path);
         if (directory.isEmpty()) {
             throw new RefusedForSafetyException("data directory '" + path + "' is in use by process "
-                    + DataDirectory.holder(path) + "; stop it first, because it changes the data");
+                    + DataDirectory.readLockHolderPid(path) + "; stop it first, because it changes the data");
         }
         return directory.get();
     }
 
-    private static Optional<DataDirectory> open(Path path) throws IOException {
+    private static Optional<DataDirectory> tryOpen(Path path) throws IOException {
         try {
             return DataDirectory.openUnlessInUse(path);
         } catch (IOException e) {
@@ -77,23 +77,23 @@ public final class RecoverySources implements Closeable {
      * @throws RefusedForSafetyException if the directories belong to different clusters
      * @throws IOException if a directory cannot be read at all; the message gives the directory and the reason
      */
-    public RecoveryPlan plan() throws IOException {
-        List<DirectorySummary> surveys = new ArrayList<>();
+    public RecoveryPlan createPlan() throws IOException {
+        List<DirectorySummary> summaries = new ArrayList<>();
         for (DataDirectory directory : directories) {
             DataDirectory.Identity identity = directory
-                    .identity()
+                    .readIdentity()
                     .orElseThrow(() -> new IOException(
                             "'" + directory.path() + "' is not a data directory: it does not name its node"));
-            surveys.add(DirectorySummary.of(directory.path(), identity));
+            summaries.add(DirectorySummary.of(directory.path(), identity));
         }
-        return RecoveryPlan.of(surveys);
+        return RecoveryPlan.of(summaries);
     }
 
     /** Returns the command line with which the directory's node was last started. */
-    public ServeCommandLine lastStart(DirectorySummary survey) throws IOException {
+    public ServeCommandLine readLastCommandLine(DirectorySummary summary) throws IOException {
         for (DataDirectory directory : directories) {
-            if (directory.path().equals(survey.directory())) {
-                return directory.lastStart();
+            if (directory.path().equals(summary.directory())) {
+                return directory.readLastCommandLine();
             }
         }
         return new ServeCommandLine(List.of());

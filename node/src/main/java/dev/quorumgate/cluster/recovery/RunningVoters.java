@@ -36,7 +36,7 @@ public record RunningVoters(List<Response> responses, String leader) {
      */
     public record Response(Member voter, Kind kind, String detail) {
         /** Returns a human-readable description of the probe result, to follow the voter's name. */
-        public String text() {
+        public String describe() {
             return switch (kind) {
                 case ANSWERS -> "answers";
                 case LISTENS -> "is listening, but cannot be queried: " + detail;
@@ -45,7 +45,7 @@ public record RunningVoters(List<Response> responses, String leader) {
         }
     }
 
-    public List<Member> answering() {
+    public List<Member> respondingVoters() {
         return responses.stream()
                 .filter(response -> response.kind() == Kind.ANSWERS)
                 .map(Response::voter)
@@ -53,40 +53,40 @@ public record RunningVoters(List<Response> responses, String leader) {
     }
 
     /** Returns the reason not to recover and what to do instead, or empty if a new cluster is needed. */
-    public Optional<String> objection(RecoveryPlan plan) {
-        if (!plan.best().faults().isEmpty() && leader.isEmpty() && !reasons().isEmpty()) {
-            return Optional.of("not all nodes are stopped: " + reasons()
+    public Optional<String> findReasonNotToRecover(RecoveryPlan plan) {
+        if (!plan.bestDirectory().faults().isEmpty() && leader.isEmpty() && !describeReachableVoters().isEmpty()) {
+            return Optional.of("not all nodes are stopped: " + describeReachableVoters()
                     + ". Stop them, and keep their service manager from starting them again");
         }
-        if (!leader.isEmpty() || plan.isMajority(ids(answering()))) {
-            return Optional.of("the cluster is running: " + reasons()
+        if (!leader.isEmpty() || plan.isQuorum(toNodeIds(respondingVoters()))) {
+            return Optional.of("the cluster is running: " + describeReachableVoters()
                     + (leader.isEmpty() ? "" : "; a majority follows " + leader)
                     + ". Start the node that owns this directory again, or replace it: quorumgate member replace");
         }
-        Set<NodeId> listening = ids(responses.stream()
+        Set<NodeId> listening = toNodeIds(responses.stream()
                 .filter(response -> response.kind() != Kind.SILENT)
                 .map(Response::voter)
                 .toList());
-        if (plan.isMajority(listening)) {
-            return Optional.of("the cluster may be running: " + reasons()
+        if (plan.isQuorum(listening)) {
+            return Optional.of("the cluster may be running: " + describeReachableVoters()
                     + ". If the nodes use TLS, pass --tls-ca-file, --tls-cert-file and --tls-key-file");
         }
-        Set<NodeId> together = new HashSet<>(listening);
-        together.addAll(plan.startable());
-        return !listening.isEmpty() && plan.isMajority(together)
-                ? Optional.of("the nodes that own these directories can restore quorum: " + reasons()
+        Set<NodeId> available = new HashSet<>(listening);
+        available.addAll(plan.startableVoters());
+        return !listening.isEmpty() && plan.isQuorum(available)
+                ? Optional.of("the nodes that own these directories can restore quorum: " + describeReachableVoters()
                         + ". Start these nodes; then nothing is lost")
                 : Optional.empty();
     }
 
-    private String reasons() {
+    private String describeReachableVoters() {
         return responses.stream()
                 .filter(response -> response.kind() != Kind.SILENT)
-                .map(response -> response.voter().name() + " " + response.text())
+                .map(response -> response.voter().name() + " " + response.describe())
                 .collect(Collectors.joining("; "));
     }
 
-    private static Set<NodeId> ids(List<Member> voters) {
+    private static Set<NodeId> toNodeIds(List<Member> voters) {
         return voters.stream().map(Member::id).collect(Collectors.toSet());
     }
 }

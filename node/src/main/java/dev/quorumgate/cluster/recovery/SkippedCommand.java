@@ -23,57 +23,57 @@ public record SkippedCommand(
     static final String ENTRY_TIME = "entry_time";
 
     static SkippedCommand of(Batch entry, String kind, Throwable fault) {
-        return of(entry, new Subject(kind, List.of(), ""), List.of(), fault);
+        return of(entry, new CommandSummary(kind, List.of(), ""), List.of(), fault);
     }
 
     static SkippedCommand of(Batch entry, Command command, Throwable fault) {
         List<String> users = command instanceof Command.Request request ? request.userNames() : List.of();
-        return of(entry, command.match(new Subjects()), users, fault);
+        return of(entry, command.accept(new CommandSummarizer()), users, fault);
     }
 
-    private static SkippedCommand of(Batch entry, Subject subject, List<String> users, Throwable fault) {
+    private static SkippedCommand of(Batch entry, CommandSummary summary, List<String> users, Throwable fault) {
         return new SkippedCommand(
                 entry.index(),
                 Instant.EPOCH.plusNanos(entry.proposedAtNanos()),
-                subject.kind,
-                subject.groups.stream().map(Object::toString).toList(),
-                subject.source,
+                summary.kind,
+                summary.groups.stream().map(Object::toString).toList(),
+                summary.source,
                 users,
                 fault.toString());
     }
 
-    private record Subject(String kind, List<?> groups, String source) {}
+    private record CommandSummary(String kind, List<?> groups, String source) {}
 
     /** Extracts the type, groups and client address from a command. The type names match {@code log_entry.proto}. */
-    private static final class Subjects implements Command.Cases<Subject> {
+    private static final class CommandSummarizer implements Command.Visitor<CommandSummary> {
         @Override
-        public Subject push(Command.Push command) {
-            return new Subject("push", List.of(command.key()), command.source());
+        public CommandSummary visitPush(Command.Push command) {
+            return new CommandSummary("push", List.of(command.key()), command.source());
         }
 
         @Override
-        public Subject recordFailure(Command.RecordFailure command) {
-            return new Subject("record_failure", List.of(command.key()), command.source());
+        public CommandSummary visitRecordFailure(Command.RecordFailure command) {
+            return new CommandSummary("record_failure", List.of(command.key()), command.source());
         }
 
         @Override
-        public Subject noteRefusal(Command.NoteRefusal command) {
-            return new Subject("note_refusal", List.of(command.key()), command.source());
+        public CommandSummary visitRecordRefusal(Command.RecordRefusal command) {
+            return new CommandSummary("note_refusal", List.of(command.key()), command.source());
         }
 
         @Override
-        public Subject ping(Command.Ping command) {
-            return new Subject("ping", List.of(command.key()), command.source());
+        public CommandSummary visitPing(Command.Ping command) {
+            return new CommandSummary("ping", List.of(command.key()), command.source());
         }
 
         @Override
-        public Subject export(Command.Export command) {
-            return new Subject("export", List.of(command.key()), command.source());
+        public CommandSummary visitExport(Command.Export command) {
+            return new CommandSummary("export", List.of(command.key()), command.source());
         }
 
         @Override
-        public Subject pushGroups(Command.PushGroups command) {
-            return new Subject(
+        public CommandSummary visitPushGroups(Command.PushGroups command) {
+            return new CommandSummary(
                     "push_groups",
                     command.pushes().stream().map(Command.Push::key).toList(),
                     command.pushes().stream()
@@ -83,63 +83,63 @@ public record SkippedCommand(
         }
 
         @Override
-        public Subject delete(Command.Delete command) {
-            return new Subject("delete", List.of(command.key()), "");
+        public CommandSummary visitDelete(Command.Delete command) {
+            return new CommandSummary("delete", List.of(command.key()), "");
         }
 
         @Override
-        public Subject changeSeries(Command.ChangeSeries command) {
-            return new Subject("change_series", List.of(command.key()), "");
+        public CommandSummary visitChangeSeries(Command.ChangeSeries command) {
+            return new CommandSummary("change_series", List.of(command.key()), "");
         }
 
         @Override
-        public Subject restoreSeries(Command.RestoreSeries command) {
-            return new Subject("restore_series", List.of(command.key()), "");
+        public CommandSummary visitRestoreSeries(Command.RestoreSeries command) {
+            return new CommandSummary("restore_series", List.of(command.key()), "");
         }
 
         @Override
-        public Subject deleteMatching(Command.DeleteMatching command) {
-            return new Subject("delete_matching", List.of(command.selector()), "");
+        public CommandSummary visitDeleteMatching(Command.DeleteMatching command) {
+            return new CommandSummary("delete_matching", List.of(command.selector()), "");
         }
 
         @Override
-        public Subject deleteGroups(Command.DeleteGroups command) {
-            return new Subject("delete_groups", command.keys(), "");
+        public CommandSummary visitDeleteGroups(Command.DeleteGroups command) {
+            return new CommandSummary("delete_groups", command.keys(), "");
         }
 
         @Override
-        public Subject restore(Command.Restore command) {
-            return new Subject("restore", command.keys(), "");
+        public CommandSummary visitRestore(Command.Restore command) {
+            return new CommandSummary("restore", command.keys(), "");
         }
 
         @Override
-        public Subject expire(Command.Expire command) {
-            return new Subject("expire", command.keys(), "");
+        public CommandSummary visitExpire(Command.Expire command) {
+            return new CommandSummary("expire", command.keys(), "");
         }
 
         @Override
-        public Subject wipe(Command.Wipe command) {
-            return new Subject("wipe", List.of(), "");
+        public CommandSummary visitWipe(Command.Wipe command) {
+            return new CommandSummary("wipe", List.of(), "");
         }
 
         @Override
-        public Subject setRules(Command.SetRules command) {
-            return new Subject("set_rules", List.of(), "");
+        public CommandSummary visitSetRules(Command.SetRules command) {
+            return new CommandSummary("set_rules", List.of(), "");
         }
 
         @Override
-        public Subject resume(Command.Resume command) {
-            return new Subject("resume", List.of(), "");
+        public CommandSummary visitResume(Command.Resume command) {
+            return new CommandSummary("resume", List.of(), "");
         }
 
         @Override
-        public Subject request(Command.Request command) {
-            return command.command().match(this);
+        public CommandSummary visitRequest(Command.Request command) {
+            return command.command().accept(this);
         }
 
         @Override
-        public Subject keyedPush(Command.KeyedPush command) {
-            return push(command.push());
+        public CommandSummary visitKeyedPush(Command.KeyedPush command) {
+            return visitPush(command.push());
         }
     }
 }

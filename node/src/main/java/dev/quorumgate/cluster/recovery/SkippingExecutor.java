@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
-import dev.quorumgate.cluster.raft.logfile.PartialEntry;
+import dev.quorumgate.cluster.raft.logfile.PartiallyDecodedEntry;
 import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -23,13 +23,13 @@ import java.util.function.BiFunction;
  */
 final class SkippingExecutor {
     private final BiFunction<StateView, Batch, StateTransition> stateMachine;
-    private final Check check;
+    private final StateValidator validator;
     private final List<SkippedCommand> skipped = new ArrayList<>();
 
     /** An additional validation of the state that results from applying log entries. */
-    interface Check {
+    interface StateValidator {
         /** Throws {@link CorruptStoreException} or an unchecked exception if the state view is invalid. */
-        void accept(StateView view) throws IOException;
+        void validate(StateView view) throws IOException;
     }
 
     /** Wraps the failure that a bug caused while entries were applied or validated. */
@@ -45,9 +45,9 @@ final class SkippingExecutor {
         }
     }
 
-    SkippingExecutor(BiFunction<StateView, Batch, StateTransition> stateMachine, Check check) {
+    SkippingExecutor(BiFunction<StateView, Batch, StateTransition> stateMachine, StateValidator validator) {
         this.stateMachine = stateMachine;
-        this.check = check;
+        this.validator = validator;
     }
 
     /**
@@ -60,17 +60,17 @@ final class SkippingExecutor {
             return view;
         }
         try {
-            return attempt(view, entries);
+            return applyAndValidate(view, entries);
         } catch (BugException e) {
             int half = entries.size() / 2;
             return half == 0
-                    ? applyInPart(view, entries.get(0))
+                    ? applySkippingFailures(view, entries.get(0))
                     : apply(apply(view, entries.subList(0, half)), entries.subList(half, entries.size()));
         }
     }
 
     /** Records a command that the caller has already removed from its entry. */
-    void add(SkippedCommand command) {
+    void recordSkipped(SkippedCommand command) {
         skipped.add(command);
     }
 
@@ -78,53 +78,53 @@ final class SkippingExecutor {
      * Returns the skipped commands. If there are any, also dry-runs the first entry that a new leader would append, and
      * reports its failure.
      */
-    ApplyFaults faults(StateView last, Instant now) throws IOException {
+    ApplyFaults collectFaults(StateView finalView, Instant now) throws IOException {
         if (skipped.isEmpty()) {
             return ApplyFaults.NONE;
         }
         Batch next = new Batch(
-                last.position().appliedIndex() + 1,
+                finalView.position().appliedIndex() + 1,
                 ChronoUnit.NANOS.between(Instant.EPOCH, now),
-                List.copyOf(last.backlog().nextSteps()));
-        return new ApplyFaults(skipped, faultOf(last, next).map(Throwable::toString));
+                List.copyOf(finalView.backlog().resumeCommands()));
+        return new ApplyFaults(skipped, findApplyFailure(finalView, next).map(Throwable::toString));
     }
 
-    private StateView applyInPart(StateView view, Batch entry) throws IOException {
-        Batch rest = entry;
-        Optional<Throwable> withoutCommands = faultOf(view, firstCommands(entry, 0));
-        if (withoutCommands.isPresent()) {
+    private StateView applySkippingFailures(StateView view, Batch entry) throws IOException {
+        Batch repaired = entry;
+        Optional<Throwable> emptyEntryFault = findApplyFailure(view, keepFirstCommands(entry, 0));
+        if (emptyEntryFault.isPresent()) {
             // Every entry expires old trash and idempotency keys. With the previous timestamp, nothing ages.
-            rest = changed(entry, view.position().timeNanos(), entry.commands());
-            skipped.add(SkippedCommand.of(entry, SkippedCommand.ENTRY_TIME, withoutCommands.get()));
+            repaired = withTimeAndCommands(entry, view.position().timeNanos(), entry.commands());
+            skipped.add(SkippedCommand.of(entry, SkippedCommand.ENTRY_TIME, emptyEntryFault.get()));
         }
         int unusedNumbers = 0;
         while (true) {
             try {
-                return useSequenceNumbers(attempt(view, List.of(rest)), rest, unusedNumbers);
+                return consumeSequenceNumbers(applyAndValidate(view, List.of(repaired)), repaired, unusedNumbers);
             } catch (BugException e) {
-                int count = fewestFailingCommands(view, rest);
-                if (count == 0 || rest.commands().get(count - 1).equals(PartialEntry.NO_COMMAND)) {
+                int count = shortestFailingPrefix(view, repaired);
+                if (count == 0 || repaired.commands().get(count - 1).equals(PartiallyDecodedEntry.NO_OP)) {
                     throw new IOException(
                             "log entry " + entry.index() + " cannot be applied, even without its commands: " + e.fault()
                                     + ". Keep the directory for a version that corrects this, and restore a backup meanwhile",
                             e);
                 }
-                List<Command> commands = new ArrayList<>(rest.commands());
-                Command failed = commands.set(count - 1, PartialEntry.NO_COMMAND);
+                List<Command> commands = new ArrayList<>(repaired.commands());
+                Command failed = commands.set(count - 1, PartiallyDecodedEntry.NO_OP);
                 skipped.add(SkippedCommand.of(
-                        entry, failed, faultOf(view, firstCommands(rest, count)).orElse(e.fault())));
-                unusedNumbers += furtherSequenceNumbers(failed);
-                rest = changed(rest, rest.proposedAtNanos(), commands);
+                        entry, failed, findApplyFailure(view, keepFirstCommands(repaired, count)).orElse(e.fault())));
+                unusedNumbers += countExtraSequenceNumbers(failed);
+                repaired = withTimeAndCommands(repaired, repaired.proposedAtNanos(), commands);
             }
         }
     }
 
-    private int fewestFailingCommands(StateView view, Batch entry) throws IOException {
+    private int shortestFailingPrefix(StateView view, Batch entry) throws IOException {
         int low = 0;
         int high = entry.commands().size();
         while (low < high) {
             int middle = (low + high) / 2;
-            if (faultOf(view, firstCommands(entry, middle)).isPresent()) {
+            if (findApplyFailure(view, keepFirstCommands(entry, middle)).isPresent()) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -137,19 +137,19 @@ final class SkippingExecutor {
      * Applies {@code count} no-ops to use up the sequence numbers of skipped commands. The numbers must not shift,
      * because later entries use them to refer to deletions and state views.
      */
-    private StateView useSequenceNumbers(StateView view, Batch entry, int count) throws BugException, IOException {
+    private StateView consumeSequenceNumbers(StateView view, Batch entry, int count) throws BugException, IOException {
         Batch filler = new Batch(
                 entry.index(),
                 entry.proposedAtNanos(),
-                Collections.nCopies(count, PartialEntry.NO_COMMAND),
+                Collections.nCopies(count, PartiallyDecodedEntry.NO_OP),
                 entry.format(),
                 entry.trashBytesMax(),
                 entry.quota(),
                 List.of());
-        return count == 0 ? view : attempt(view.at(entry.index() - 1), List.of(filler));
+        return count == 0 ? view : applyAndValidate(view.withAppliedIndex(entry.index() - 1), List.of(filler));
     }
 
-    private static int furtherSequenceNumbers(Command command) {
+    private static int countExtraSequenceNumbers(Command command) {
         Command inner = command instanceof Command.Request request ? request.command() : command;
         if (inner instanceof Command.PushGroups groups) {
             return groups.pushes().size();
@@ -157,9 +157,9 @@ final class SkippingExecutor {
         return inner instanceof Command.Restore restore ? restore.keys().size() : 0;
     }
 
-    private Optional<Throwable> faultOf(StateView view, Batch entry) throws IOException {
+    private Optional<Throwable> findApplyFailure(StateView view, Batch entry) throws IOException {
         try {
-            attempt(view, List.of(entry));
+            applyAndValidate(view, List.of(entry));
             return Optional.empty();
         } catch (BugException e) {
             return Optional.of(e.fault());
@@ -170,28 +170,28 @@ final class SkippingExecutor {
      * Applies the entries and validates the result. Out-of-memory and missing-class errors are not a command's fault,
      * so they propagate and abort the recovery.
      */
-    private StateView attempt(StateView view, List<Batch> entries) throws BugException, IOException {
+    private StateView applyAndValidate(StateView view, List<Batch> entries) throws BugException, IOException {
         try {
             StateView next = view;
             for (Batch entry : entries) {
-                StateTransition step = stateMachine.apply(next, entry);
-                OutcomeCodec.encode(step.outcomes()); // a node also stops if this fails
-                next = step.next();
+                StateTransition transition = stateMachine.apply(next, entry);
+                OutcomeCodec.encode(transition.outcomes()); // a node also stops if this fails
+                next = transition.next();
             }
-            check.accept(next);
+            validator.validate(next);
             return next;
         } catch (CorruptStoreException | RuntimeException | StackOverflowError | AssertionError e) {
             throw new BugException(e);
         }
     }
 
-    private static Batch firstCommands(Batch entry, int count) {
+    private static Batch keepFirstCommands(Batch entry, int count) {
         List<Command> commands = new ArrayList<>(entry.commands());
-        Collections.fill(commands.subList(count, commands.size()), PartialEntry.NO_COMMAND);
-        return changed(entry, entry.proposedAtNanos(), commands);
+        Collections.fill(commands.subList(count, commands.size()), PartiallyDecodedEntry.NO_OP);
+        return withTimeAndCommands(entry, entry.proposedAtNanos(), commands);
     }
 
-    private static Batch changed(Batch entry, long timeNanos, List<Command> commands) {
+    private static Batch withTimeAndCommands(Batch entry, long timeNanos, List<Command> commands) {
         return new Batch(
                 entry.index(),
                 timeNanos,

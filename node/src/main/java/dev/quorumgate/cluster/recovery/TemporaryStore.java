@@ -13,29 +13,29 @@ import java.util.function.Supplier;
  * {@code live/}, which a node recreates at every startup anyway.
  */
 final class TemporaryStore {
-    private final Path live;
+    private final Path liveDirectory;
     private final String clusterId;
 
-    TemporaryStore(Path live, String clusterId) {
-        this.live = live;
+    TemporaryStore(Path liveDirectory, String clusterId) {
+        this.liveDirectory = liveDirectory;
         this.clusterId = clusterId;
     }
 
     StateView load(Path snapshot) throws IOException {
         try (GroupStore store = open(Optional.of(snapshot))) {
-            return store.load().groups();
+            return store.load().view();
         } finally {
-            WorkingCopy.delete(live);
+            WorkingCopy.deleteRecursively(liveDirectory);
         }
     }
 
     /** Writes a snapshot to {@code target}, which must not exist. */
-    void checkpoint(StateView view, long term, Path target) throws IOException {
+    void writeCheckpoint(StateView view, long term, Path target) throws IOException {
         try (GroupStore store = open(Optional.empty())) {
             store.load();
             store.checkpoint(view, term, target);
         } finally {
-            WorkingCopy.delete(live);
+            WorkingCopy.deleteRecursively(liveDirectory);
         }
     }
 
@@ -43,19 +43,19 @@ final class TemporaryStore {
      * Saves a state view and loads it again. If the supplier drops its reference to the view, the heap need not hold
      * both copies.
      */
-    StateView reload(Supplier<StateView> view) throws IOException {
-        Path snapshot = live.resolveSibling("recovering");
-        WorkingCopy.delete(snapshot);
+    StateView saveAndReload(Supplier<StateView> view) throws IOException {
+        Path snapshot = liveDirectory.resolveSibling("recovering");
+        WorkingCopy.deleteRecursively(snapshot);
         try {
-            checkpoint(view.get(), 0, snapshot);
+            writeCheckpoint(view.get(), 0, snapshot);
             return load(snapshot);
         } finally {
-            WorkingCopy.delete(snapshot);
+            WorkingCopy.deleteRecursively(snapshot);
         }
     }
 
     private GroupStore open(Optional<Path> snapshot) throws IOException {
-        WorkingCopy.make(snapshot, live);
-        return GroupStore.open(live, clusterId);
+        WorkingCopy.create(snapshot, liveDirectory);
+        return GroupStore.open(liveDirectory, clusterId);
     }
 }

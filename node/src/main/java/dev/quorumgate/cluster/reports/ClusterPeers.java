@@ -8,17 +8,17 @@ import java.util.concurrent.CompletableFuture;
 
 /** Provides access to the local Raft state and to the other cluster members. Thread-safe. */
 public interface ClusterPeers {
-    LocalState local();
+    LocalState localState();
 
     /**
      * Requests a member's status report. The future fails if the member does not respond in time.
      *
      * @param term the term in which this node is the leader, or 0 to make the member ignore {@code pushesRefused}
      */
-    CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout);
+    CompletableFuture<NodeReport> requestReport(Member member, boolean pushesRefused, long term, Duration timeout);
 
     /** Appends an empty entry if all members support a higher log format than the log has recorded. */
-    void recordFormat();
+    void recordLogFormat();
 
-    CompletableFuture<?> transferLeadership(NodeId next, Duration timeout);
+    CompletableFuture<?> transferLeadership(NodeId newLeader, Duration timeout);
 }

@@ -21,12 +21,12 @@ public record LocalState(
         Optional<NodeId> leader,
         long leaderTerm,
         boolean isDrained,
-        boolean isAside,
+        boolean isFenced,
         int recordedFormat,
         Duration timeAhead,
         TableQuota quota,
         NodeReport.Disk disk) {
-    public boolean leads() {
+    public boolean isLeader() {
         return leaderTerm > 0;
     }
 }

@@ -18,98 +18,98 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. This class must not call Ratis, because the health monitor needs its lock even while the disk hangs.
  */
 public final class MemberReports {
-    private final LongSupplier nanos;
+    private final LongSupplier nanoTime;
     private final Map<NodeId, Row> rows = new TreeMap<>();
 
     private final class Row {
-        Optional<MemberStatus.Response> last = Optional.empty();
+        Optional<MemberStatus.Response> lastResponse = Optional.empty();
         Optional<String> exitReason = Optional.empty();
-        Optional<Long> silentSinceNanos = Optional.empty();
-        long steadySinceNanos = now();
-        OptionalLong unansweredNanos = OptionalLong.empty();
-        OptionalLong leaderlessNanos = OptionalLong.empty();
-        boolean responses;
+        Optional<Long> lastSeenNanos = Optional.empty();
+        long stableSinceNanos = nowNanos();
+        OptionalLong failedRequestNanos = OptionalLong.empty();
+        OptionalLong leaderlessPollNanos = OptionalLong.empty();
+        boolean isResponding;
     }
 
     /**
      * Creates an empty table.
      *
-     * @param nanos a monotonic clock, in nanoseconds
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
-    public MemberReports(LongSupplier nanos) {
-        this.nanos = nanos;
+    public MemberReports(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
     }
 
-    public synchronized void answered(NodeId member, MemberStatus.Response response) {
-        Row row = row(member);
-        if (!row.responses) {
+    public synchronized void recordResponse(NodeId member, MemberStatus.Response response) {
+        Row row = getOrCreateRow(member);
+        if (!row.isResponding) {
             row.exitReason = Optional.empty();
         }
-        row.responses = true;
+        row.isResponding = true;
         // Responses can arrive out of order.
-        row.last = row.last
-                .filter(last -> last.askedNanos() - response.askedNanos() > 0)
+        row.lastResponse = row.lastResponse
+                .filter(lastResponse -> lastResponse.requestedNanos() - response.requestedNanos() > 0)
                 .or(() -> Optional.of(response));
-        if (response.report().isRunning() || row.silentSinceNanos.isEmpty()) {
-            row.silentSinceNanos = Optional.of(response.answeredNanos());
+        if (response.report().isRunning() || row.lastSeenNanos.isEmpty()) {
+            row.lastSeenNanos = Optional.of(response.receivedNanos());
         }
     }
 
-    public synchronized void failed(NodeId member, long askedNanos) {
-        Row row = row(member);
-        row.responses = false;
-        row.unansweredNanos = OptionalLong.of(askedNanos);
-        row.steadySinceNanos = now();
-        row.silentSinceNanos = Optional.of(row.silentSinceNanos.orElse(now()));
+    public synchronized void recordFailedRequest(NodeId member, long requestedNanos) {
+        Row row = getOrCreateRow(member);
+        row.isResponding = false;
+        row.failedRequestNanos = OptionalLong.of(requestedNanos);
+        row.stableSinceNanos = nowNanos();
+        row.lastSeenNanos = Optional.of(row.lastSeenNanos.orElse(nowNanos()));
     }
 
-    public synchronized void exits(NodeId member, String reason) {
-        row(member).exitReason = Optional.of(reason);
+    public synchronized void recordExit(NodeId member, String reason) {
+        getOrCreateRow(member).exitReason = Optional.of(reason);
     }
 
     /** Records a poll from a member that has no known leader. */
-    public synchronized void askedWithoutLeader(NodeId member) {
-        row(member).leaderlessNanos = OptionalLong.of(now());
+    public synchronized void recordLeaderlessPoll(NodeId member) {
+        getOrCreateRow(member).leaderlessPollNanos = OptionalLong.of(nowNanos());
     }
 
     /** Returns the exit reason or impairment that a member last reported, which may explain why it is unreachable. */
     public synchronized Optional<String> lastProblem(NodeId member) {
-        Row row = row(member);
-        return row.exitReason.or(() -> row.last.flatMap(last -> last.report().impairedBecause()));
+        Row row = getOrCreateRow(member);
+        return row.exitReason.or(() -> row.lastResponse.flatMap(lastResponse -> lastResponse.report().impairmentReason()));
     }
 
     /** Returns the current status of every member except this node. */
     public synchronized List<MemberStatus> snapshot(ClusterConfiguration members, NodeId self) {
-        return members.all().stream()
+        return members.allMembers().stream()
                 .filter(member -> !member.id().equals(self))
-                .map(member -> status(member, members.isVoter(member.id())))
+                .map(member -> buildStatus(member, members.isVoter(member.id())))
                 .toList();
     }
 
-    long now() {
-        return nanos.getAsLong();
+    long nowNanos() {
+        return nanoTime.getAsLong();
     }
 
-    synchronized void keepOnly(ClusterConfiguration members) {
-        rows.keySet().removeIf(id -> !members.has(id));
+    synchronized void retainMembers(ClusterConfiguration members) {
+        rows.keySet().removeIf(id -> !members.hasMember(id));
     }
 
-    private MemberStatus status(Member member, boolean isVoter) {
-        Row row = row(member.id());
-        long now = now();
+    private MemberStatus buildStatus(Member member, boolean isVoter) {
+        Row row = getOrCreateRow(member.id());
+        long now = nowNanos();
         return new MemberStatus(
                 member,
                 isVoter,
                 now,
-                row.last,
-                row.unansweredNanos,
-                row.steadySinceNanos,
-                row.responses,
-                row.silentSinceNanos.map(since -> Duration.ofNanos(now - since)),
-                row.leaderlessNanos.stream().anyMatch(at -> now - at <= MemberStatus.RECENT.toNanos()));
+                row.lastResponse,
+                row.failedRequestNanos,
+                row.stableSinceNanos,
+                row.isResponding,
+                row.lastSeenNanos.map(since -> Duration.ofNanos(now - since)),
+                row.leaderlessPollNanos.stream().anyMatch(polledAt -> now - polledAt <= MemberStatus.RECENT_AGE_MAX.toNanos()));
     }
 
-    private Row row(NodeId member) {
-        return rows.computeIfAbsent(member, any -> new Row());
+    private Row getOrCreateRow(NodeId member) {
+        return rows.computeIfAbsent(member, id -> new Row());
     }
 }

@@ -11,10 +11,10 @@ import java.util.OptionalLong;
  * What this node knows about another member at the time {@code nowNanos}. All nanosecond values come from a monotonic
  * clock.
  *
- * @param unansweredNanos the time at which the last failed request was sent
- * @param steadySinceNanos the time at which a request last failed or, if none has, at which tracking started
- * @param responses true if the latest request succeeded, which shows that the link works
- * @param silence the time since the member last reported that Raft was running or, if it never has, since the first
+ * @param failedRequestNanos the time at which the last failed request was sent
+ * @param stableSinceNanos the time at which a request last failed or, if none has, at which tracking started
+ * @param isResponding true if the latest request succeeded, which shows that the link works
+ * @param timeSinceLastSeen the time since the member last reported that Raft was running or, if it never has, since the first
  *     request completed; empty until then
  * @param isLeaderless true if the member has recently polled this node without knowing a leader
  */
@@ -22,40 +22,40 @@ public record MemberStatus(
         Member member,
         boolean isVoter,
         long nowNanos,
-        Optional<Response> last,
-        OptionalLong unansweredNanos,
-        long steadySinceNanos,
-        boolean responses,
-        Optional<Duration> silence,
+        Optional<Response> lastResponse,
+        OptionalLong failedRequestNanos,
+        long stableSinceNanos,
+        boolean isResponding,
+        Optional<Duration> timeSinceLastSeen,
         boolean isLeaderless) {
     /**
      * The maximum age of a recent report. Members poll each other once per second, so this tolerates a single late
      * response.
      */
-    public static final Duration RECENT = Duration.ofSeconds(3);
+    public static final Duration RECENT_AGE_MAX = Duration.ofSeconds(3);
 
-    public record Response(NodeReport report, Instant askedAt, long askedNanos, long answeredNanos) {
-        public Duration roundTrip() {
-            return Duration.ofNanos(answeredNanos - askedNanos);
+    public record Response(NodeReport report, Instant requestedAt, long requestedNanos, long receivedNanos) {
+        public Duration roundTripTime() {
+            return Duration.ofNanos(receivedNanos - requestedNanos);
         }
     }
 
-    public Optional<NodeReport> within(Duration age) {
-        return last.filter(response -> nowNanos - response.answeredNanos <= age.toNanos())
+    public Optional<NodeReport> reportNoOlderThan(Duration age) {
+        return lastResponse.filter(response -> nowNanos - response.receivedNanos <= age.toNanos())
                 .map(Response::report);
     }
 
-    public Optional<NodeReport> recent() {
-        return within(RECENT);
+    public Optional<NodeReport> recentReport() {
+        return reportNoOlderThan(RECENT_AGE_MAX);
     }
 
     /** Returns the member's last report, or empty if it was requested before the given time. */
-    public Optional<NodeReport> askedSince(long nanos) {
-        return last.filter(response -> response.askedNanos - nanos >= 0).map(Response::report);
+    public Optional<NodeReport> reportRequestedSince(long nanos) {
+        return lastResponse.filter(response -> response.requestedNanos - nanos >= 0).map(Response::report);
     }
 
     public boolean hasFailedSince(long nanos) {
-        return unansweredNanos.stream().anyMatch(asked -> asked - nanos >= 0);
+        return failedRequestNanos.stream().anyMatch(sentNanos -> sentNanos - nanos >= 0);
     }
 
     /**
@@ -63,6 +63,6 @@ public record MemberStatus(
      * members also respond during startup.
      */
     public boolean isRunning() {
-        return recent().filter(NodeReport::isRunning).isPresent();
+        return recentReport().filter(NodeReport::isRunning).isPresent();
     }
 }

@@ -23,7 +23,7 @@ public final class ReportPoller {
          * Handles the current member statuses, before each poll and after each result. Returns whether this node is the
          * leader and is rejecting pushes.
          */
-        boolean update(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> fresh);
+        boolean onStatusUpdate(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse);
     }
 
     private final ClusterPeers peers;
@@ -31,7 +31,7 @@ public final class ReportPoller {
     private final Listener listener;
     private final Clock clock;
     private final Executor thread;
-    private boolean refusesPushes;
+    private boolean rejectsPushes;
     private long polledTerm;
 
     public ReportPoller(ClusterPeers peers, MemberReports reports, Listener listener, Clock clock, Executor thread) {
@@ -44,32 +44,32 @@ public final class ReportPoller {
 
     /** Starts a poll. Any thread may call this. */
     public void poll() {
-        thread.execute(() -> update(true, Optional.empty()));
+        thread.execute(() -> notifyAndPollIfDue(true, Optional.empty()));
     }
 
-    private void update(boolean isPollDue, Optional<MemberStatus.Response> fresh) {
-        LocalState local = peers.local();
-        reports.keepOnly(local.members());
+    private void notifyAndPollIfDue(boolean isPollDue, Optional<MemberStatus.Response> newResponse) {
+        LocalState local = peers.localState();
+        reports.retainMembers(local.members());
         List<MemberStatus> others = reports.snapshot(local.members(), local.self());
-        boolean refusedBefore = refusesPushes;
-        refusesPushes = listener.update(local, others, fresh);
+        boolean wasRejecting = rejectsPushes;
+        rejectsPushes = listener.onStatusUpdate(local, others, newResponse);
         // Announce a change immediately: a voter with a full disk stops unless it knows that pushes are rejected.
-        if (isPollDue || refusesPushes != refusedBefore || local.leaderTerm() != polledTerm) {
+        if (isPollDue || rejectsPushes != wasRejecting || local.leaderTerm() != polledTerm) {
             polledTerm = local.leaderTerm();
-            others.forEach(other -> ask(other.member(), other.isVoter() ? local.leaderTerm() : 0));
+            others.forEach(other -> requestReport(other.member(), other.isVoter() ? local.leaderTerm() : 0));
         }
     }
 
-    private void ask(Member member, long term) {
-        Instant askedAt = clock.instant();
-        long askedNanos = reports.now();
-        Futures.whenDone(peers.ask(member, refusesPushes && term > 0, term, TIMEOUT), (report, failure) -> {
+    private void requestReport(Member member, long term) {
+        Instant requestedAt = clock.instant();
+        long requestedNanos = reports.nowNanos();
+        Futures.whenDone(peers.requestReport(member, rejectsPushes && term > 0, term, TIMEOUT), (report, failure) -> {
             Optional<MemberStatus.Response> response = Optional.ofNullable(report)
-                    .map(each -> new MemberStatus.Response(each, askedAt, askedNanos, reports.now()));
+                    .map(each -> new MemberStatus.Response(each, requestedAt, requestedNanos, reports.nowNanos()));
             // Record on the callback thread, because the poller's thread may be blocked in Ratis.
             response.ifPresentOrElse(
-                    each -> reports.answered(member.id(), each), () -> reports.failed(member.id(), askedNanos));
-            thread.execute(() -> update(false, response));
+                    each -> reports.recordResponse(member.id(), each), () -> reports.recordFailedRequest(member.id(), requestedNanos));
+            thread.execute(() -> notifyAndPollIfDue(false, response));
         });
     }
 }

@@ -12,17 +12,17 @@ import java.util.List;
  */
 public final class BatchingQueue<T> {
     private final List<T> items = new ArrayList<>();
-    private final Runnable wake;
-    private int wanted = 1;
+    private final Runnable wakeConsumer;
+    private int wakeThreshold = 1;
     private boolean isClosed;
 
     /**
      * Creates an empty queue.
      *
-     * @param wake wakes the consumer; called for the very first item, and then once per {@link #wakeAt}. Must not block
+     * @param wakeConsumer wakes the consumer; called for the very first item, and then once per {@link #wakeAtSize}. Must not block
      */
-    public BatchingQueue(Runnable wake) {
-        this.wake = wake;
+    public BatchingQueue(Runnable wakeConsumer) {
+        this.wakeConsumer = wakeConsumer;
     }
 
     /** Adds an item; returns false after {@link #close}. */
@@ -38,9 +38,9 @@ public final class BatchingQueue<T> {
     }
 
     /** Requests one wake-up as soon as the queue holds {@code count} items, which may be immediately. */
-    public void wakeAt(int count) {
+    public void wakeAtSize(int count) {
         synchronized (this) {
-            wanted = count;
+            wakeThreshold = count;
         }
         wakeIfDue();
     }
@@ -58,11 +58,11 @@ public final class BatchingQueue<T> {
 
     private void wakeIfDue() {
         synchronized (this) {
-            if (items.size() < wanted) {
+            if (items.size() < wakeThreshold) {
                 return;
             }
-            wanted = Integer.MAX_VALUE;
+            wakeThreshold = Integer.MAX_VALUE;
         }
-        wake.run();
+        wakeConsumer.run();
     }
 }

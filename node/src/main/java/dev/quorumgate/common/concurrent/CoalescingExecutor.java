@@ -63,16 +63,16 @@ public final class CoalescingExecutor implements Executor {
         synchronized (this) {
             waiting.add(task);
         }
-        startWorker();
+        tryStartWorker();
     }
 
     /**
      * Starts a worker for the next queued task. Returns false if the queue is empty or the worker limit has been
      * reached.
      */
-    private boolean startWorker() {
+    private boolean tryStartWorker() {
         Worker worker;
-        Runnable first;
+        Runnable firstTask;
         synchronized (this) {
             if (waiting.isEmpty()) {
                 return false;
@@ -86,10 +86,10 @@ public final class CoalescingExecutor implements Executor {
             }
             worker = new Worker();
             workers.add(worker);
-            first = waiting.remove();
+            firstTask = waiting.remove();
         }
         // Outside the lock, because the new thread often preempts the current thread.
-        pool.execute(() -> worker.work(first));
+        pool.execute(() -> worker.runTasks(firstTask));
         return true;
     }
 
@@ -100,41 +100,41 @@ public final class CoalescingExecutor implements Executor {
         }
         boolean isStarted = true;
         while (isStarted) {
-            isStarted = startWorker();
+            isStarted = tryStartWorker();
         }
     }
 
     private final class Worker {
         private volatile @Nullable Thread thread;
-        private long taskBegun = nanoTime.getAsLong();
+        private long taskStartNanos = nanoTime.getAsLong();
 
         /**
          * Runs tasks until the queue is empty or this worker is replaced. If a task throws, the pool logs the
          * exception, and this worker is replaced as if it were stuck.
          */
-        void work(Runnable first) {
+        void runTasks(Runnable firstTask) {
             thread = Thread.currentThread();
-            for (Runnable task = first; task != null; task = next()) {
+            for (Runnable task = firstTask; task != null; task = pollTask()) {
                 task.run();
                 Thread.interrupted(); // an interrupt is not meant for the next task
             }
         }
 
-        private @Nullable Runnable next() {
+        private @Nullable Runnable pollTask() {
             synchronized (CoalescingExecutor.this) {
                 if (waiting.isEmpty()) {
                     workers.remove(this);
                 }
-                taskBegun = nanoTime.getAsLong();
+                taskStartNanos = nanoTime.getAsLong();
                 return workers.contains(this) ? waiting.remove() : null;
             }
         }
 
         boolean isStuck() {
-            Thread own = thread;
-            Thread.State state = own == null ? Thread.State.NEW : own.getState();
-            boolean sleeps = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-            return nanoTime.getAsLong() - taskBegun >= (sleeps ? BLOCKED_NANOS : BUSY_NANOS);
+            Thread workerThread = thread;
+            Thread.State state = workerThread == null ? Thread.State.NEW : workerThread.getState();
+            boolean isWaiting = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+            return nanoTime.getAsLong() - taskStartNanos >= (isWaiting ? BLOCKED_NANOS : BUSY_NANOS);
         }
     }
 }

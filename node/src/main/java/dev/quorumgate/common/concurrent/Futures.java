@@ -31,7 +31,7 @@ public final class Futures {
     }
 
     /** Returns the failure without its {@link CompletionException} and {@link ExecutionException} wrappers. */
-    public static Throwable cause(Throwable failure) {
+    public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) {
@@ -40,7 +40,7 @@ public final class Futures {
         return cause;
     }
 
-    public static Throwable root(Throwable failure) {
+    public static Throwable rootCause(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();

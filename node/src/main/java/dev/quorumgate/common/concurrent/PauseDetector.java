@@ -13,44 +13,44 @@ public final class PauseDetector {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final long CHECK_MILLIS = 250;
 
-    private static final PauseDetector OF_THIS_PROCESS = started();
+    private static final PauseDetector INSTANCE = createAndStart();
 
     private final Supplier<SuspendAwareInstant> clock;
-    private SuspendAwareInstant lastLook;
-    private @Nullable SuspendAwareInstant end;
+    private SuspendAwareInstant lastCheck;
+    private @Nullable SuspendAwareInstant lastPauseEnd;
 
     /** Creates a detector without a background thread, which reads the clock only when queried. */
     public PauseDetector(Supplier<SuspendAwareInstant> clock) {
         this.clock = clock;
-        this.lastLook = clock.get();
+        this.lastCheck = clock.get();
     }
 
-    private static PauseDetector started() {
-        PauseDetector watch = new PauseDetector(SuspendAwareInstant::now);
-        new SingleThreadExecutor("pause-watch").every(CHECK_MILLIS, watch::check);
-        return watch;
+    private static PauseDetector createAndStart() {
+        PauseDetector detector = new PauseDetector(SuspendAwareInstant::now);
+        new SingleThreadExecutor("pause-watch").schedulePeriodically(CHECK_MILLIS, detector::checkForPause);
+        return detector;
     }
 
     /** Returns the shared detector, which checks periodically for the lifetime of the process. */
     public static PauseDetector ofThisProcess() {
-        return OF_THIS_PROCESS;
+        return INSTANCE;
     }
 
     /**
      * Returns whether a pause ended within the given time before now. Reads the clock first, so the result is correct
      * immediately after a pause.
      */
-    public synchronized boolean endedWithin(Duration time) {
-        SuspendAwareInstant now = check();
-        return end != null && end.until(now).compareTo(time) <= 0;
+    public synchronized boolean wasPausedWithin(Duration window) {
+        SuspendAwareInstant now = checkForPause();
+        return lastPauseEnd != null && lastPauseEnd.until(now).compareTo(window) <= 0;
     }
 
-    private synchronized SuspendAwareInstant check() {
+    private synchronized SuspendAwareInstant checkForPause() {
         SuspendAwareInstant now = clock.get();
-        if (lastLook.until(now).compareTo(PAUSE_MIN) > 0) {
-            end = now;
+        if (lastCheck.until(now).compareTo(PAUSE_MIN) > 0) {
+            lastPauseEnd = now;
         }
-        lastLook = now;
+        lastCheck = now;
         return now;
     }
 }

@@ -13,7 +13,7 @@ public final class RateLimit {
      */
     private static final int KEYS_MAX = 1000;
 
-    private final long nanosEach;
+    private final long nanosPerToken;
     private final long burstNanos;
     private final LongSupplier nanoTime;
 
@@ -24,8 +24,8 @@ public final class RateLimit {
      * Creates a limiter whose buckets refill by one token per {@code interval}, and hold up to {@code burst} tokens.
      */
     public RateLimit(Duration interval, int burst, LongSupplier nanoTime) {
-        this.nanosEach = interval.toNanos();
-        this.burstNanos = burst > Long.MAX_VALUE / nanosEach ? Long.MAX_VALUE : burst * nanosEach;
+        this.nanosPerToken = interval.toNanos();
+        this.burstNanos = burst > Long.MAX_VALUE / nanosPerToken ? Long.MAX_VALUE : burst * nanosPerToken;
         this.nanoTime = nanoTime;
     }
 
@@ -37,9 +37,9 @@ public final class RateLimit {
     /** Takes a token from the key's bucket, and returns false if the bucket is empty. */
     public synchronized boolean tryAcquire(Object key) {
         long now = nanoTime.getAsLong();
-        long used = Math.max(0, Objects.requireNonNullElse(fullAt.remove(key), now) - now);
-        boolean hasToken = used <= burstNanos - nanosEach;
-        fullAt.put(key, now + used + (hasToken ? nanosEach : 0));
+        long usedNanos = Math.max(0, Objects.requireNonNullElse(fullAt.remove(key), now) - now);
+        boolean hasToken = usedNanos <= burstNanos - nanosPerToken;
+        fullAt.put(key, now + usedNanos + (hasToken ? nanosPerToken : 0));
         if (fullAt.size() > KEYS_MAX) {
             fullAt.remove(fullAt.keySet().iterator().next());
         }

@@ -31,19 +31,19 @@ public final class SingleThreadExecutor implements Closeable {
 
     /** Runs {@code action} asynchronously; returns false after {@link #close}. */
     public boolean run(Runnable action) {
-        return later(0, action);
+        return schedule(0, action);
     }
 
     /** Runs {@code action} after a delay; returns false after {@link #close}. */
-    public boolean later(long millis, Runnable action) {
-        return later(Duration.ofMillis(millis), action);
+    public boolean schedule(long delayMillis, Runnable action) {
+        return schedule(Duration.ofMillis(delayMillis), action);
     }
 
     /** Runs {@code action} after a delay; returns false after {@link #close}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task logs the exceptions that the future would hide
-    public boolean later(Duration delay, Runnable action) {
+    public boolean schedule(Duration delay, Runnable action) {
         try {
-            executor.schedule(() -> guarded(action), delay.toNanos(), TimeUnit.NANOSECONDS)
+            executor.schedule(() -> runAndLogFailure(action), delay.toNanos(), TimeUnit.NANOSECONDS)
                     .isDone();
             return true;
         } catch (RejectedExecutionException e) {
@@ -52,20 +52,20 @@ public final class SingleThreadExecutor implements Closeable {
     }
 
     /** Runs {@code action} about once per period, until {@link #close}. */
-    public void every(long millis, Runnable action) {
-        every(() -> millis, action);
+    public void schedulePeriodically(long periodMillis, Runnable action) {
+        schedulePeriodically(() -> periodMillis, action);
     }
 
     /**
      * Runs {@code action} periodically, and reads the period again after each run. Runs are aligned to multiples of the
      * period, so that the timers of all threads wake an idle CPU together.
      */
-    public void every(LongSupplier millis, Runnable action) {
-        long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());
+    public void schedulePeriodically(LongSupplier periodMillis, Runnable action) {
+        long period = TimeUnit.MILLISECONDS.toNanos(periodMillis.getAsLong());
         long delay = period - Math.floorMod(System.nanoTime(), period);
-        later(Duration.ofNanos(delay < period / 2 ? delay + period : delay), () -> {
-            guarded(action);
-            every(millis, action);
+        schedule(Duration.ofNanos(delay < period / 2 ? delay + period : delay), () -> {
+            runAndLogFailure(action);
+            schedulePeriodically(periodMillis, action);
         });
     }
 
@@ -74,7 +74,7 @@ public final class SingleThreadExecutor implements Closeable {
         executor.shutdown();
     }
 
-    private void guarded(Runnable action) {
+    private void runAndLogFailure(Runnable action) {
         try {
             action.run();
         } catch (RuntimeException | Error e) {

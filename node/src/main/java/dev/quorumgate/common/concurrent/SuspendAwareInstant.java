@@ -18,16 +18,16 @@ public record SuspendAwareInstant(long nanos, long millis) {
     }
 
     /** Returns whether at least the given duration has elapsed since this instant. */
-    public boolean isPast(Duration time) {
-        return until(now()).compareTo(time) >= 0;
+    public boolean hasElapsed(Duration duration) {
+        return until(now()).compareTo(duration) >= 0;
     }
 
-    public SuspendAwareInstant minus(Duration time) {
-        return new SuspendAwareInstant(nanos - time.toNanos(), millis - time.toMillis());
+    public SuspendAwareInstant minus(Duration duration) {
+        return new SuspendAwareInstant(nanos - duration.toNanos(), millis - duration.toMillis());
     }
 
     /** Returns the later of this instant and {@code other}. */
-    public SuspendAwareInstant orLater(SuspendAwareInstant other) {
+    public SuspendAwareInstant max(SuspendAwareInstant other) {
         return other.nanos - nanos > 0 ? other : this;
     }
 }

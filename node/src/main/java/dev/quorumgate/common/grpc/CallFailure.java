@@ -27,26 +27,26 @@ public final class CallFailure {
             }
         }
         // Netty prefixes the message with the system call and the error number.
-        return String.valueOf(Futures.root(failure).getMessage())
+        return String.valueOf(Futures.rootCause(failure).getMessage())
                 .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
     }
 
     /** Describes a failure like {@link #describe}, but adds its typical cause in a newly set up cluster. */
-    public static String explain(Throwable failure) {
-        String text = describe(failure).lines().findFirst().orElse("");
-        if (Futures.root(failure) instanceof UnknownHostException) {
+    public static String describeWithHint(Throwable failure) {
+        String message = describe(failure).lines().findFirst().orElse("");
+        if (Futures.rootCause(failure) instanceof UnknownHostException) {
             return "this machine cannot resolve that name; check the DNS or /etc/hosts";
         }
-        if (text.matches("(?i).*connection refused.*")) {
+        if (message.matches("(?i).*connection refused.*")) {
             return "connection refused; the node is not started, or listens on another address";
         }
-        if (text.matches("(?i).*(took too long|timed out|no route|unreachable).*")) {
+        if (message.matches("(?i).*(took too long|timed out|no route|unreachable).*")) {
             return "no response; the machine is off, or a firewall blocks the port";
         }
-        if (text.matches(
+        if (message.matches(
                 "(?i).*(not an SSL/TLS record|WRONG_VERSION_NUMBER|network closed|connection reset|was not SETTINGS).*")) {
             return "the peer closed the connection; check that all nodes use TLS with the same CA, or none does";
         }
-        return Utf16.cut(text, REASON_LENGTH_MAX);
+        return Utf16.truncate(message, REASON_LENGTH_MAX);
     }
 }

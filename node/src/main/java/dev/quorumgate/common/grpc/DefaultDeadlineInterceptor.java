@@ -13,20 +13,20 @@ import java.util.concurrent.TimeUnit;
 
 /** Adds a deadline to calls that have none, so that no call waits forever. */
 public final class DefaultDeadlineInterceptor implements ServerInterceptor {
-    private static final Duration USUAL = Duration.ofSeconds(30);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Map<String, Duration> longer;
-    private final ScheduledExecutorService clock;
+    private final Map<String, Duration> timeoutsByMethod;
+    private final ScheduledExecutorService scheduler;
 
     /**
      * Creates the interceptor.
      *
-     * @param longer the timeouts that override the default of 30 seconds, by full method name
-     * @param clock the scheduler that cancels calls at their deadline
+     * @param timeoutsByMethod the timeouts that override the default of 30 seconds, by full method name
+     * @param scheduler the scheduler that cancels calls at their deadline
      */
-    public DefaultDeadlineInterceptor(Map<String, Duration> longer, ScheduledExecutorService clock) {
-        this.longer = Map.copyOf(longer);
-        this.clock = clock;
+    public DefaultDeadlineInterceptor(Map<String, Duration> timeoutsByMethod, ScheduledExecutorService scheduler) {
+        this.timeoutsByMethod = Map.copyOf(timeoutsByMethod);
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -36,8 +36,8 @@ public final class DefaultDeadlineInterceptor implements ServerInterceptor {
         if (context.getDeadline() != null) {
             return next.startCall(call, headers);
         }
-        Duration time = longer.getOrDefault(call.getMethodDescriptor().getFullMethodName(), USUAL);
-        Context.CancellableContext limited = context.withDeadlineAfter(time.toMillis(), TimeUnit.MILLISECONDS, clock);
-        return Contexts.interceptCall(limited, call, headers, next);
+        Duration timeout = timeoutsByMethod.getOrDefault(call.getMethodDescriptor().getFullMethodName(), DEFAULT_TIMEOUT);
+        Context.CancellableContext withDeadline = context.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS, scheduler);
+        return Contexts.interceptCall(withDeadline, call, headers, next);
     }
 }

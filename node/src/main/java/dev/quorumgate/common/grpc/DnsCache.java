@@ -25,61 +25,61 @@ public final class DnsCache {
     /** The caches by host name. The map is static because Ratis creates its own channels, which must share it. */
     private static final Map<String, DnsCache> BY_HOST = new ConcurrentHashMap<>();
 
-    private static final Executor LOOKUPS = Executors.newCachedThreadPool(task -> {
+    private static final Executor LOOKUP_EXECUTOR = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "name-lookup");
         thread.setDaemon(true);
         return thread;
     });
 
     private final String host;
-    private final NameService names;
-    private final Executor lookups;
+    private final NameService nameService;
+    private final Executor lookupExecutor;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isLookingUp = new AtomicBoolean();
     private volatile List<InetAddress> addresses = List.of();
-    private volatile Optional<UnknownHostException> failure = Optional.empty();
+    private volatile Optional<UnknownHostException> lookupFailure = Optional.empty();
 
     interface NameService {
-        InetAddress[] addressesOf(String host) throws UnknownHostException;
+        InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    DnsCache(String host, NameService names, Executor lookups) {
+    DnsCache(String host, NameService nameService, Executor lookupExecutor) {
         this.host = host;
-        this.names = names;
-        this.lookups = lookups;
+        this.nameService = nameService;
+        this.lookupExecutor = lookupExecutor;
     }
 
     /** Returns the shared cache for the host in a {@code HOST:PORT} address. */
     public static DnsCache of(String address) {
         return BY_HOST.computeIfAbsent(
                 address.substring(0, address.lastIndexOf(':')),
-                host -> new DnsCache(host, InetAddress::getAllByName, LOOKUPS));
+                host -> new DnsCache(host, InetAddress::getAllByName, LOOKUP_EXECUTOR));
     }
 
     /**
      * Returns the cached socket addresses for {@code HOST:PORT}, or an empty list before the first successful lookup.
      */
-    public static List<InetSocketAddress> lastGood(String address) {
+    public static List<InetSocketAddress> cachedAddresses(String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        return of(address).lastGood().stream()
+        return of(address).cachedAddresses().stream()
                 .map(each -> new InetSocketAddress(each, port))
                 .toList();
     }
 
-    public List<InetAddress> lastGood() {
+    public List<InetAddress> cachedAddresses() {
         return addresses;
     }
 
     /** Returns the failure of the latest lookup, or empty if it succeeded. */
-    public Optional<UnknownHostException> failure() {
-        return failure;
+    public Optional<UnknownHostException> lookupFailure() {
+        return lookupFailure;
     }
 
     /**
      * Registers a listener, starts a lookup, and returns an action that unregisters the listener. The listener is
      * called immediately if addresses are cached, after each change, and after each lookup that leaves the cache empty.
      */
-    public Runnable follow(Runnable listener) {
+    public Runnable subscribe(Runnable listener) {
         listeners.add(listener);
         if (!addresses.isEmpty()) {
             listener.run();
@@ -91,27 +91,27 @@ public final class DnsCache {
     /** Starts a background lookup, unless a lookup is already in progress. */
     public void refresh() {
         if (isLookingUp.compareAndSet(false, true)) {
-            lookups.execute(this::lookUp);
+            lookupExecutor.execute(this::lookUp);
         }
     }
 
     private void lookUp() {
-        List<InetAddress> before = addresses;
+        List<InetAddress> previous = addresses;
         try {
-            addresses = List.of(names.addressesOf(host));
-            failure = Optional.empty();
+            addresses = List.of(nameService.resolve(host));
+            lookupFailure = Optional.empty();
         } catch (UnknownHostException e) {
-            if (failure.isEmpty() && !before.isEmpty()) {
+            if (lookupFailure.isEmpty() && !previous.isEmpty()) {
                 logger.warn(
                         "cannot resolve {}; this node keeps using {}",
                         host,
-                        before.get(0).getHostAddress());
+                        previous.get(0).getHostAddress());
             }
-            failure = Optional.of(e);
+            lookupFailure = Optional.of(e);
         } finally {
             isLookingUp.set(false);
         }
-        if (before.isEmpty() || !Set.copyOf(before).equals(Set.copyOf(addresses))) {
+        if (previous.isEmpty() || !Set.copyOf(previous).equals(Set.copyOf(addresses))) {
             listeners.forEach(Runnable::run);
         }
     }

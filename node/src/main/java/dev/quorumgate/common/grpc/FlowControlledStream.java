@@ -18,12 +18,12 @@ public final class FlowControlledStream<A> {
      * The call's server-side context. Its deadline may differ from the client's, and applies even if the client set
      * none.
      */
-    private final Context call = Context.current();
+    private final Context callContext = Context.current();
 
-    private final Object changes = new Object();
+    private final Object monitor = new Object();
 
     /** Thrown when the client has cancelled the call, or the call's deadline has passed. */
-    public static final class NobodyListensException extends CancellationException {
+    public static final class CallAbandonedException extends CancellationException {
         private static final long serialVersionUID = 1;
     }
 
@@ -33,18 +33,18 @@ public final class FlowControlledStream<A> {
      */
     public FlowControlledStream(ServerCallStreamObserver<A> receiver) {
         this.receiver = receiver;
-        receiver.setOnReadyHandler(this::wake);
-        receiver.setOnCancelHandler(this::wake);
+        receiver.setOnReadyHandler(this::wakeSender);
+        receiver.setOnCancelHandler(this::wakeSender);
     }
 
     /** Sends a response, blocking until the client is ready to receive it. */
     public void send(A response) throws InterruptedException {
-        synchronized (changes) {
+        synchronized (monitor) {
             while (!receiver.isReady()) {
                 if (isAbandoned()) {
-                    throw new NobodyListensException();
+                    throw new CallAbandonedException();
                 }
-                changes.wait(CHECK_MILLIS);
+                monitor.wait(CHECK_MILLIS);
             }
         }
         receiver.onNext(response);
@@ -52,11 +52,11 @@ public final class FlowControlledStream<A> {
 
     /** Returns whether the client has cancelled the call, or the call's deadline has passed. */
     public boolean isAbandoned() {
-        return receiver.isCancelled() || call.isCancelled();
+        return receiver.isCancelled() || callContext.isCancelled();
     }
 
-    /** Closes a call that was interrupted by a {@link NobodyListensException}. */
-    public void abandon() {
+    /** Closes a call that was interrupted by a {@link CallAbandonedException}. */
+    public void failWithDeadlineExceeded() {
         fail(Status.DEADLINE_EXCEEDED
                 .withDescription("the client did not read the response before the deadline")
                 .asRuntimeException());
@@ -74,9 +74,9 @@ public final class FlowControlledStream<A> {
         }
     }
 
-    private void wake() {
-        synchronized (changes) {
-            changes.notifyAll();
+    private void wakeSender() {
+        synchronized (monitor) {
+            monitor.notifyAll();
         }
     }
 }

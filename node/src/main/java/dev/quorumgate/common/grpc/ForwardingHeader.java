@@ -17,23 +17,23 @@ import java.util.function.Supplier;
  * was forwarded to a different node ID, because an address may have been reassigned.
  */
 public final class ForwardingHeader implements ServerInterceptor {
-    private static final Metadata.Key<String> HEADER =
+    private static final Metadata.Key<String> FORWARDED_BY =
             Metadata.Key.of("quorumgate-forwarded-by", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final Metadata.Key<String> MEANT_FOR =
+    private static final Metadata.Key<String> FORWARDED_TO =
             Metadata.Key.of("quorumgate-forwarded-to", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Context.Key<Boolean> IS_FORWARDED = Context.keyWithDefault("forwarded", false);
 
-    private final Supplier<String> self;
+    private final Supplier<String> localId;
 
     /**
      * Creates the interceptor.
      *
-     * @param self supplies this node's ID
+     * @param localId supplies this node's ID
      */
-    public ForwardingHeader(Supplier<String> self) {
-        this.self = self;
+    public ForwardingHeader(Supplier<String> localId) {
+        this.localId = localId;
     }
 
     /** Returns whether another node forwarded the current call. */
@@ -44,27 +44,27 @@ public final class ForwardingHeader implements ServerInterceptor {
     /**
      * Returns a channel that adds the forwarding headers to every call.
      *
-     * @param by the ID of the forwarding node
-     * @param to the ID of the node that should respond
+     * @param forwarderId the ID of the forwarding node
+     * @param targetId the ID of the node that should respond
      */
-    public static Channel marking(Channel channel, String by, String to) {
+    public static Channel attachTo(Channel channel, String forwarderId, String targetId) {
         Metadata headers = new Metadata();
-        headers.put(HEADER, by);
-        headers.put(MEANT_FOR, to);
+        headers.put(FORWARDED_BY, forwarderId);
+        headers.put(FORWARDED_TO, targetId);
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String meantFor = headers.get(MEANT_FOR);
-        if (meantFor != null && !meantFor.equals(self.get())) {
-            Status refusal = Status.FAILED_PRECONDITION.withDescription("the request was for " + meantFor
-                    + ", but this node is " + self.get() + "; the address has been reassigned to this node");
+        String targetId = headers.get(FORWARDED_TO);
+        if (targetId != null && !targetId.equals(localId.get())) {
+            Status refusal = Status.FAILED_PRECONDITION.withDescription("the request was for " + targetId
+                    + ", but this node is " + localId.get() + "; the address has been reassigned to this node");
             call.close(refusal, new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        return headers.containsKey(HEADER)
+        return headers.containsKey(FORWARDED_BY)
                 ? Contexts.interceptCall(Context.current().withValue(IS_FORWARDED, true), call, headers, next)
                 : next.startCall(call, headers);
     }

@@ -16,14 +16,14 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
  */
 final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     /** The name of the port in log lines. */
-    static final String PORT = "admin port";
+    static final String PORT_NAME = "admin port";
 
     private final InternalProtocolNegotiator.ProtocolNegotiator tls;
-    private final HandshakeFailureLogger refusals;
+    private final HandshakeFailureLogger failureLogger;
 
-    LoggingTlsNegotiator(SslContext context, HandshakeFailureLogger refusals) {
+    LoggingTlsNegotiator(SslContext context, HandshakeFailureLogger failureLogger) {
         this.tls = InternalProtocolNegotiators.serverTls(context);
-        this.refusals = refusals;
+        this.failureLogger = failureLogger;
     }
 
     @Override
@@ -56,7 +56,7 @@ final class LoggingTlsNegotiator implements InternalProtocolNegotiator.ProtocolN
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            refusals.ofCaller(PORT, context.channel().remoteAddress(), cause);
+            failureLogger.logInboundFailure(PORT_NAME, context.channel().remoteAddress(), cause);
             context.fireExceptionCaught(cause);
         }
     }

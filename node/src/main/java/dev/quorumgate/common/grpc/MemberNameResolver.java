@@ -20,16 +20,16 @@ final class MemberNameResolver extends NameResolverProvider {
     private MemberNameResolver() {}
 
     /** Registers this resolver, and returns the gRPC target URI that uses it for {@code HOST:PORT}. */
-    static String target(String address) {
+    static String toTargetUri(String address) {
         NameResolverRegistry.getDefaultRegistry().register(INSTANCE);
-        return SCHEME + ":///" + escape(address);
+        return SCHEME + ":///" + escapeForUri(address);
     }
 
     /**
      * Percent-encodes the brackets and zone separator of an IPv6 address, which are not allowed in the path of a target
      * URI.
      */
-    static String escape(String address) {
+    static String escapeForUri(String address) {
         return address.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
     }
 
@@ -51,9 +51,9 @@ final class MemberNameResolver extends NameResolverProvider {
     @Override
     public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
         String address = target.getPath().substring(1);
-        DnsCache host = DnsCache.of(address);
+        DnsCache cache = DnsCache.of(address);
         return new NameResolver() {
-            private Runnable stop = () -> {};
+            private Runnable unsubscribe = () -> {};
 
             @Override
             public String getServiceAuthority() {
@@ -62,31 +62,31 @@ final class MemberNameResolver extends NameResolverProvider {
 
             @Override
             public void start(Listener2 listener) {
-                stop = host.follow(
-                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(result(address))));
+                unsubscribe = cache.subscribe(
+                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(resolveFromCache(address))));
             }
 
             @Override
             public void refresh() {
-                host.refresh();
+                cache.refresh();
             }
 
             @Override
             public void shutdown() {
-                stop.run();
+                unsubscribe.run();
             }
         };
     }
 
-    private static NameResolver.ResolutionResult result(String address) {
-        List<EquivalentAddressGroup> found = DnsCache.lastGood(address).stream()
+    private static NameResolver.ResolutionResult resolveFromCache(String address) {
+        List<EquivalentAddressGroup> addresses = DnsCache.cachedAddresses(address).stream()
                 .map(EquivalentAddressGroup::new)
                 .toList();
-        Status unknown = Status.UNAVAILABLE
+        Status unresolved = Status.UNAVAILABLE
                 .withDescription("cannot resolve " + address)
-                .withCause(DnsCache.of(address).failure().orElse(null));
+                .withCause(DnsCache.of(address).lookupFailure().orElse(null));
         return NameResolver.ResolutionResult.newBuilder()
-                .setAddressesOrError(found.isEmpty() ? StatusOr.fromStatus(unknown) : StatusOr.fromValue(found))
+                .setAddressesOrError(addresses.isEmpty() ? StatusOr.fromStatus(unresolved) : StatusOr.fromValue(addresses))
                 .build();
     }
 }

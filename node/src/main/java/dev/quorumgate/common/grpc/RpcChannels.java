@@ -26,12 +26,12 @@ public final class RpcChannels implements Closeable {
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
 
     private final Optional<SslContext> tls;
-    private final HandshakeFailureLogger refusals = new HandshakeFailureLogger();
-    private final Map<String, Line> lines = new ConcurrentHashMap<>();
-    private final Map<String, Line> writeLines = new ConcurrentHashMap<>();
+    private final HandshakeFailureLogger failureLogger = new HandshakeFailureLogger();
+    private final Map<String, CachedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, CachedChannel> writeChannels = new ConcurrentHashMap<>();
 
     /** A managed channel, and the wrapper that callers use, which logs TLS failures. */
-    private record Line(ManagedChannel channel, Channel intercepted) {}
+    private record CachedChannel(ManagedChannel channel, Channel intercepted) {}
 
     /**
      * Creates an empty cache.
@@ -39,7 +39,7 @@ public final class RpcChannels implements Closeable {
      * @param tls the TLS configuration, or empty for plaintext
      */
     public RpcChannels(Optional<RpcTls> tls) {
-        this.tls = tls.map(SslContexts::client);
+        this.tls = tls.map(SslContexts::forClient);
     }
 
     /**
@@ -47,15 +47,15 @@ public final class RpcChannels implements Closeable {
      *
      * @param address {@code host:port}, with an IPv6 host in brackets
      */
-    public Channel to(String address) {
-        return open(lines.computeIfAbsent(address, this::line));
+    public Channel channelTo(String address) {
+        return resetBackoffAndGet(channels.computeIfAbsent(address, this::createChannel));
     }
 
     /**
-     * Returns a channel like {@link #to}, but on a separate connection for writes, which {@link #dropWrites} can close.
+     * Returns a channel like {@link #channelTo}, but on a separate connection for writes, which {@link #abortWriteChannel} can close.
      */
-    public Channel forWrites(String address) {
-        return open(writeLines.computeIfAbsent(address, this::line));
+    public Channel writeChannelTo(String address) {
+        return resetBackoffAndGet(writeChannels.computeIfAbsent(address, this::createChannel));
     }
 
     /**
@@ -63,44 +63,44 @@ public final class RpcChannels implements Closeable {
      * operating system would keep sending, and after a network failure the leader would receive pushes that were
      * abandoned long ago.
      */
-    public void dropWrites(String address) {
-        Line line = writeLines.remove(address);
-        if (line != null) {
-            line.channel.shutdownNow();
+    public void abortWriteChannel(String address) {
+        CachedChannel cached = writeChannels.remove(address);
+        if (cached != null) {
+            cached.channel.shutdownNow();
         }
     }
 
-    private static Channel open(Line line) {
-        if (line.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+    private static Channel resetBackoffAndGet(CachedChannel cached) {
+        if (cached.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             // gRPC would back off for up to two minutes, but the callers have their own retry intervals.
-            line.channel.resetConnectBackoff();
+            cached.channel.resetConnectBackoff();
         }
-        return line.intercepted;
+        return cached.intercepted;
     }
 
-    private Line line(String address) {
+    private CachedChannel createChannel(String address) {
         // Without SO_LINGER=0, the operating system would keep sending after the connection is closed.
-        ManagedChannel channel = builder(MemberNameResolver.target(address), tls)
+        ManagedChannel channel = newChannelBuilder(MemberNameResolver.toTargetUri(address), tls)
                 .withOption(ChannelOption.SO_LINGER, 0)
                 .build();
-        return new Line(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, refusals)));
+        return new CachedChannel(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, failureLogger)));
     }
 
     /**
      * Makes the next call to the address use a new connection. Call this after a timeout: packets may have been lost,
      * and an existing connection needs many seconds to recover.
      */
-    public void reconnectSoon(String address) {
-        Line line = lines.get(address);
-        if (line != null) {
-            line.channel.enterIdle();
+    public void reconnectOnNextCall(String address) {
+        CachedChannel cached = channels.get(address);
+        if (cached != null) {
+            cached.channel.enterIdle();
         }
     }
 
     @Override
     public void close() {
-        lines.values().forEach(line -> line.channel.shutdownNow());
-        writeLines.values().forEach(line -> line.channel.shutdownNow());
+        channels.values().forEach(cached -> cached.channel.shutdownNow());
+        writeChannels.values().forEach(cached -> cached.channel.shutdownNow());
     }
 
     /**
@@ -111,12 +111,12 @@ public final class RpcChannels implements Closeable {
     public static ManagedChannel open(String address, Optional<MutualTls> tls) {
         // Only gRPC's own resolver supports proxies, but it rejects names with an underscore, as in Docker Swarm.
         String target = address.matches("[\\w.-]*_[\\w.-]*:\\d{1,5}")
-                ? MemberNameResolver.target(address)
-                : "dns:///" + MemberNameResolver.escape(address);
-        return builder(target, tls.map(SslContexts::client)).build();
+                ? MemberNameResolver.toTargetUri(address)
+                : "dns:///" + MemberNameResolver.escapeForUri(address);
+        return newChannelBuilder(target, tls.map(SslContexts::forClient)).build();
     }
 
-    private static NettyChannelBuilder builder(String target, Optional<SslContext> tls) {
+    private static NettyChannelBuilder newChannelBuilder(String target, Optional<SslContext> tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target)
                 .directExecutor()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)

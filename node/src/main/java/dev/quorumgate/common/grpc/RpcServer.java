@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * services. Services run on the network threads, so they must not block.
  */
 public final class RpcServer implements Closeable {
-    private static final long STOP_MILLIS = 1000;
+    private static final long SHUTDOWN_GRACE_MILLIS = 1000;
 
     private final Server server;
     private final HealthStatusManager health;
@@ -51,18 +51,18 @@ public final class RpcServer implements Closeable {
                 .addServices(services)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
-        tls.ifPresent(each -> secure(builder, each));
+        tls.ifPresent(each -> configureTls(builder, each));
         services.forEach(service ->
                 health.setStatus(service.getServiceDescriptor().getName(), HealthCheckResponse.ServingStatus.SERVING));
         return new RpcServer(builder.build().start(), health);
     }
 
-    private static void secure(NettyServerBuilder builder, RpcTls tls) {
-        HandshakeFailureLogger refusals = new HandshakeFailureLogger();
-        ServiceAuthorizer access = new ServiceAuthorizer(tls, refusals);
-        builder.protocolNegotiator(new LoggingTlsNegotiator(SslContexts.server(tls), refusals))
-                .addTransportFilter(access.perConnection())
-                .intercept(access.perCall());
+    private static void configureTls(NettyServerBuilder builder, RpcTls tls) {
+        HandshakeFailureLogger failureLogger = new HandshakeFailureLogger();
+        ServiceAuthorizer authorizer = new ServiceAuthorizer(tls, failureLogger);
+        builder.protocolNegotiator(new LoggingTlsNegotiator(SslContexts.forServer(tls), failureLogger))
+                .addTransportFilter(authorizer.newTransportFilter())
+                .intercept(authorizer.newCallInterceptor());
     }
 
     /** The name under which the health service reports whether a node is ready. */
@@ -74,7 +74,7 @@ public final class RpcServer implements Closeable {
     }
 
     /** Sets the status that the gRPC health service reports for a service name. */
-    public void tellHealth(String name, boolean isServing) {
+    public void setHealthStatus(String name, boolean isServing) {
         health.setStatus(
                 name,
                 isServing ? HealthCheckResponse.ServingStatus.SERVING : HealthCheckResponse.ServingStatus.NOT_SERVING);
@@ -86,7 +86,7 @@ public final class RpcServer implements Closeable {
         health.enterTerminalState();
         server.shutdown();
         try {
-            if (!server.awaitTermination(STOP_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (!server.awaitTermination(SHUTDOWN_GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
                 server.shutdownNow();
             }
         } catch (InterruptedException e) {

@@ -12,7 +12,7 @@ import dev.quorumgate.common.tls.PeerTrustManager;
  */
 public record RpcTls(MutualTls members, MutualTls operators) {
     /** Returns a trust manager that accepts both member and operator certificates. */
-    PeerTrustManager anybody() {
-        return operators.trust().or(members.trust()).withOperators();
+    PeerTrustManager combinedTrustManager() {
+        return operators.trustManager().withCasFrom(members.trustManager()).withOperatorsAllowed();
     }
 }

@@ -23,68 +23,68 @@ import org.jspecify.annotations.Nullable;
  * all other services. The caller's role is determined once per connection.
  */
 final class ServiceAuthorizer {
-    private static final String OF_MEMBERS = "quorumgate.peer.";
-    private static final Attributes.Key<Caller> CALLER = Attributes.Key.create("quorumgate-caller");
+    private static final String PEER_SERVICE_PREFIX = "quorumgate.peer.";
+    private static final Attributes.Key<CallerRole> CALLER = Attributes.Key.create("quorumgate-caller");
 
-    private final X509ExtendedTrustManager members;
-    private final X509ExtendedTrustManager operators;
-    private final HandshakeFailureLogger refusals;
+    private final X509ExtendedTrustManager memberTrust;
+    private final X509ExtendedTrustManager operatorTrust;
+    private final HandshakeFailureLogger failureLogger;
 
-    private enum Caller {
+    private enum CallerRole {
         NOBODY,
         STRANGER,
         OPERATOR,
         MEMBER
     }
 
-    ServiceAuthorizer(RpcTls tls, HandshakeFailureLogger refusals) {
-        this.members = tls.members().trust();
-        this.operators = tls.anybody();
-        this.refusals = refusals;
+    ServiceAuthorizer(RpcTls tls, HandshakeFailureLogger failureLogger) {
+        this.memberTrust = tls.members().trustManager();
+        this.operatorTrust = tls.combinedTrustManager();
+        this.failureLogger = failureLogger;
     }
 
-    ServerTransportFilter perConnection() {
+    ServerTransportFilter newTransportFilter() {
         return new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes attributes) {
                 return attributes.toBuilder()
-                        .set(CALLER, caller(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
+                        .set(CALLER, authenticate(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
                         .build();
             }
         };
     }
 
-    ServerInterceptor perCall() {
+    ServerInterceptor newCallInterceptor() {
         return new ServerInterceptor() {
             @Override
             public <Q, A> ServerCall.Listener<Q> interceptCall(
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                Status refusal = refusal(
+                Status status = authorize(
                         call.getAttributes().get(CALLER),
                         call.getMethodDescriptor().getFullMethodName());
-                if (refusal.isOk()) {
+                if (status.isOk()) {
                     return next.startCall(call, headers);
                 }
-                refusals.ofCaller(
-                        LoggingTlsNegotiator.PORT,
+                failureLogger.logInboundFailure(
+                        LoggingTlsNegotiator.PORT_NAME,
                         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                        String.valueOf(refusal.getDescription()));
-                call.close(refusal, new Metadata());
+                        String.valueOf(status.getDescription()));
+                call.close(status, new Metadata());
                 return new ServerCall.Listener<>() {};
             }
         };
     }
 
-    private static Status refusal(@Nullable Caller caller, String method) {
-        if (caller == null || caller == Caller.NOBODY) {
+    private static Status authorize(@Nullable CallerRole caller, String method) {
+        if (caller == null || caller == CallerRole.NOBODY) {
             return Status.UNAUTHENTICATED.withDescription(
                     "this port needs a client certificate; run the command with --tls-dir, or --tls-cert-file and --tls-key-file");
         }
-        if (caller == Caller.STRANGER) {
+        if (caller == CallerRole.STRANGER) {
             return Status.UNAUTHENTICATED.withDescription(
                     "the client certificate has expired, or its CA is no longer trusted");
         }
-        if (caller == Caller.OPERATOR && method.startsWith(OF_MEMBERS)) {
+        if (caller == CallerRole.OPERATOR && method.startsWith(PEER_SERVICE_PREFIX)) {
             return Status.PERMISSION_DENIED.withDescription(
                     "the client certificate belongs to an operator, and " + method + " is for members");
         }
@@ -95,24 +95,24 @@ final class ServiceAuthorizer {
      * Determines a client's role from its certificate. The certificate is validated again, because a resumed TLS
      * session may be hours old.
      */
-    private Caller caller(@Nullable SSLSession session) {
+    private CallerRole authenticate(@Nullable SSLSession session) {
         if (session == null) {
-            return Caller.NOBODY;
+            return CallerRole.NOBODY;
         }
         X509Certificate[] chain;
         try {
-            Certificate[] shown = session.getPeerCertificates();
-            chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+            Certificate[] presented = session.getPeerCertificates();
+            chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
         } catch (SSLPeerUnverifiedException e) {
-            return Caller.NOBODY;
+            return CallerRole.NOBODY;
         }
-        if (isGood(members, chain)) {
-            return Caller.MEMBER;
+        if (isTrusted(memberTrust, chain)) {
+            return CallerRole.MEMBER;
         }
-        return isGood(operators, chain) ? Caller.OPERATOR : Caller.STRANGER;
+        return isTrusted(operatorTrust, chain) ? CallerRole.OPERATOR : CallerRole.STRANGER;
     }
 
-    private static boolean isGood(X509ExtendedTrustManager trust, X509Certificate[] chain) {
+    private static boolean isTrusted(X509ExtendedTrustManager trust, X509Certificate[] chain) {
         try {
             trust.checkClientTrusted(chain, "UNKNOWN");
             return true;

@@ -24,24 +24,24 @@ final class SslContexts {
      * rejected later, with an error that the client can print; during the handshake, the server could only close the
      * connection.
      */
-    static SslContext server(RpcTls tls) {
-        return build(forGrpc(SslContextBuilder.forServer(tls.operators().keys()))
-                .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
-                .trustManager(tls.anybody())
+    static SslContext forServer(RpcTls tls) {
+        return build(configureForGrpc(SslContextBuilder.forServer(tls.operators().keyManager()))
+                .ciphers(CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
+                .trustManager(tls.combinedTrustManager())
                 .clientAuth(ClientAuth.OPTIONAL));
     }
 
     /** Returns the client context with which a member calls other members. */
-    static SslContext client(RpcTls tls) {
-        return client(new MutualTls(tls.members().keys(), tls.anybody()));
+    static SslContext forClient(RpcTls tls) {
+        return forClient(new MutualTls(tls.members().keyManager(), tls.combinedTrustManager()));
     }
 
-    static SslContext client(MutualTls tls) {
+    static SslContext forClient(MutualTls tls) {
         return build(
-                forGrpc(SslContextBuilder.forClient()).keyManager(tls.keys()).trustManager(tls.trust()));
+                configureForGrpc(SslContextBuilder.forClient()).keyManager(tls.keyManager()).trustManager(tls.trustManager()));
     }
 
-    private static SslContextBuilder forGrpc(SslContextBuilder builder) {
+    private static SslContextBuilder configureForGrpc(SslContextBuilder builder) {
         return GrpcSslContexts.configure(builder, SslProvider.JDK);
     }
 

@@ -14,11 +14,11 @@ import io.grpc.Status;
 /** Logs outgoing calls that fail because of certificates, since callers treat them like any other failure. */
 final class TlsFailureLogger implements ClientInterceptor {
     private final String address;
-    private final HandshakeFailureLogger refusals;
+    private final HandshakeFailureLogger failureLogger;
 
-    TlsFailureLogger(String address, HandshakeFailureLogger refusals) {
+    TlsFailureLogger(String address, HandshakeFailureLogger failureLogger) {
         this.address = address;
-        this.refusals = refusals;
+        this.failureLogger = failureLogger;
     }
 
     @Override
@@ -31,7 +31,7 @@ final class TlsFailureLogger implements ClientInterceptor {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
                                 if (!status.isOk()) {
-                                    tell(status);
+                                    logIfTlsFailure(status);
                                 }
                                 super.onClose(status, trailers);
                             }
@@ -41,13 +41,13 @@ final class TlsFailureLogger implements ClientInterceptor {
         };
     }
 
-    private void tell(Status status) {
+    private void logIfTlsFailure(Status status) {
         switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                refusals.ofServer(address, String.valueOf(status.getDescription()));
+                failureLogger.logOutboundFailure(address, String.valueOf(status.getDescription()));
             default -> {
                 if (status.getCause() != null) {
-                    refusals.ofServer(address, status.getCause());
+                    failureLogger.logOutboundFailure(address, status.getCause());
                 }
             }
         }

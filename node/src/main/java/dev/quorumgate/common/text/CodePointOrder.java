@@ -16,19 +16,19 @@ public final class CodePointOrder {
         if (a == b) {
             return 0;
         }
-        int common = Math.min(a.length(), b.length());
-        for (int i = 0; i < common; i++) {
+        int commonLength = Math.min(a.length(), b.length());
+        for (int i = 0; i < commonLength; i++) {
             char x = a.charAt(i);
             char y = b.charAt(i);
             if (x != y) {
-                return rank(x) - rank(y);
+                return sortKey(x) - sortKey(y);
             }
         }
         return a.length() - b.length();
     }
 
     /** Returns a sort key that puts surrogates, which represent the highest code points, after all other characters. */
-    private static int rank(char c) {
+    private static int sortKey(char c) {
         if (c < Character.MIN_SURROGATE) {
             return c;
         }

@@ -13,13 +13,13 @@ public final class FileFailure {
 
     /** Returns a message with the file and the reason, such as {@code '/data/identity': permission denied}. */
     public static String describe(IOException failure) {
-        if (failure instanceof FileSystemException of && of.getReason() == null) {
-            return "'" + of.getFile() + "': " + kind(of);
+        if (failure instanceof FileSystemException fileError && fileError.getReason() == null) {
+            return "'" + fileError.getFile() + "': " + describeReason(fileError);
         }
         return String.valueOf(failure.getMessage());
     }
 
-    private static String kind(FileSystemException failure) {
+    private static String describeReason(FileSystemException failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied for user '" + System.getProperty("user.name") + "'";
         }

@@ -12,7 +12,7 @@ public final class Quantities {
     private static final String DURATION_PART = "(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h|d|w|y)";
     private static final Pattern DURATION_PARTS = Pattern.compile(DURATION_PART);
     private static final Pattern DURATION = Pattern.compile("\\+?(?:" + DURATION_PART + ")+");
-    private static final Map<String, Long> NANOS = Map.ofEntries(
+    private static final Map<String, Long> NANOS_PER_UNIT = Map.ofEntries(
             Map.entry("ns", 1L),
             Map.entry("us", 1_000L),
             Map.entry("µs", 1_000L),
@@ -29,7 +29,7 @@ public final class Quantities {
     private static final int DURATION_LENGTH_MAX = 100;
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,12})(B|KiB|MiB|GiB|kB|KB|MB|GB)?");
-    private static final Map<String, Long> BYTES = Map.of(
+    private static final Map<String, Long> BYTES_PER_UNIT = Map.of(
             "B", 1L,
             "KiB", 1L << 10,
             "MiB", 1L << 20,
@@ -45,7 +45,7 @@ public final class Quantities {
      * Parses a Go duration, extended with Prometheus's days, weeks and years: {@code 1m30s}, {@code 1.5h}, {@code 7d},
      * {@code 0}. Returns empty for invalid input.
      */
-    public static Optional<Duration> duration(String text) {
+    public static Optional<Duration> parseDuration(String text) {
         if (text.equals("0")) {
             return Optional.of(Duration.ZERO);
         }
@@ -55,7 +55,7 @@ public final class Quantities {
         BigDecimal nanos = BigDecimal.ZERO;
         for (Matcher part = DURATION_PARTS.matcher(text); part.find(); ) {
             nanos = nanos.add(
-                    new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(NANOS.getOrDefault(part.group(2), 0L))));
+                    new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(NANOS_PER_UNIT.getOrDefault(part.group(2), 0L))));
         }
         return nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0
                 ? Optional.empty()
@@ -63,53 +63,53 @@ public final class Quantities {
     }
 
     /** Formats a duration as Go does: {@code 15s}, {@code 5m0s}, {@code 1h0m0.5s}, {@code 1.5ms}. */
-    public static String text(Duration duration) {
+    public static String formatGoDuration(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos == 0) {
             return "0s";
         } else if (nanos < 1_000) {
             return nanos + "ns";
         } else if (nanos < 1_000_000) {
-            return decimal(nanos, 3) + "µs";
+            return formatDecimal(nanos, 3) + "µs";
         } else if (nanos < 1_000_000_000) {
-            return decimal(nanos, 6) + "ms";
+            return formatDecimal(nanos, 6) + "ms";
         }
         String hours = duration.toHours() == 0 ? "" : duration.toHours() + "h";
         String minutes = duration.toMinutes() == 0 ? "" : duration.toMinutesPart() + "m";
-        return hours + minutes + decimal(nanos % 60_000_000_000L, 9) + "s";
+        return hours + minutes + formatDecimal(nanos % 60_000_000_000L, 9) + "s";
     }
 
-    private static String decimal(long unscaled, int fractionDigits) {
+    private static String formatDecimal(long unscaled, int fractionDigits) {
         return BigDecimal.valueOf(unscaled, fractionDigits).stripTrailingZeros().toPlainString();
     }
 
     /**
      * Parses a size such as {@code 8MiB}, {@code 500kB} or a plain number of bytes. Returns empty for invalid input.
      */
-    public static Optional<Long> bytes(String text) {
+    public static Optional<Long> parseBytes(String text) {
         Matcher matcher = SIZE.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
         String unit = matcher.group(2) == null ? "B" : matcher.group(2);
         long count = Long.parseLong(matcher.group(1));
-        long size = BYTES.getOrDefault(unit, 1L);
-        return count > Long.MAX_VALUE / size ? Optional.empty() : Optional.of(count * size);
+        long unitBytes = BYTES_PER_UNIT.getOrDefault(unit, 1L);
+        return count > Long.MAX_VALUE / unitBytes ? Optional.empty() : Optional.of(count * unitBytes);
     }
 
     /**
      * Formats a duration in the syntax of the rules, truncated to seconds and without zero components: {@code 7d},
      * {@code 1h30m}.
      */
-    public static String shortText(Duration duration) {
-        String text = part(duration.toDays(), "d")
-                + part(duration.toHoursPart(), "h")
-                + part(duration.toMinutesPart(), "m")
-                + part(duration.toSecondsPart(), "s");
+    public static String formatShortDuration(Duration duration) {
+        String text = formatIfNonZero(duration.toDays(), "d")
+                + formatIfNonZero(duration.toHoursPart(), "h")
+                + formatIfNonZero(duration.toMinutesPart(), "m")
+                + formatIfNonZero(duration.toSecondsPart(), "s");
         return text.isEmpty() ? "0s" : text;
     }
 
-    private static String part(long number, String unit) {
+    private static String formatIfNonZero(long number, String unit) {
         return number == 0 ? "" : number + unit;
     }
 }

@@ -10,21 +10,21 @@ public final class SpellingSuggestions {
     private SpellingSuggestions() {}
 
     /** Returns the candidate that is most similar to the input, preferring candidates that start with the input. */
-    public static String nearest(String written, List<String> known) {
-        return known.stream()
-                .min(Comparator.comparing((String word) -> !word.startsWith(written))
-                        .thenComparing(word -> distance(word, written)))
+    public static String findClosest(String input, List<String> candidates) {
+        return candidates.stream()
+                .min(Comparator.comparing((String word) -> !word.startsWith(input))
+                        .thenComparing(word -> editDistance(word, input)))
                 .orElseThrow();
     }
 
     /** Returns the candidate closest to the input, or empty if more than half of the characters differ. */
-    public static Optional<String> likely(String written, List<String> known) {
-        return Optional.of(nearest(written, known))
-                .filter(word -> distance(word, written) <= Math.max(word.length(), written.length()) / 2);
+    public static Optional<String> findLikelyMatch(String input, List<String> candidates) {
+        return Optional.of(findClosest(input, candidates))
+                .filter(word -> editDistance(word, input) <= Math.max(word.length(), input.length()) / 2);
     }
 
     /** Returns the Levenshtein distance: the number of characters to replace, insert or delete. */
-    private static int distance(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[] previous = new int[b.length() + 1];
         Arrays.setAll(previous, i -> i);
         for (int i = 1; i <= a.length(); i++) {

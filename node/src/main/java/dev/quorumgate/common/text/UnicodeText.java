@@ -12,7 +12,7 @@ import java.util.Arrays;
  * first ASCII character, because no UTF-8 text starts that way.
  */
 public final class UnicodeText {
-    private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+    private static final byte[] UTF_8_BOM = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     private final byte[] bytes;
     private final int length;
@@ -33,22 +33,22 @@ public final class UnicodeText {
         int first = length < 2 ? 1 : bytes[0] & 0xFF;
         int second = length < 2 ? 1 : bytes[1] & 0xFF;
         if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
-            return decoded(bytes, length, StandardCharsets.UTF_16LE);
+            return transcodeToUtf8(bytes, length, StandardCharsets.UTF_16LE);
         }
         if ((first == 0xFE && second == 0xFF) || (first == 0 && second != 0)) {
-            return decoded(bytes, length, StandardCharsets.UTF_16BE);
+            return transcodeToUtf8(bytes, length, StandardCharsets.UTF_16BE);
         }
-        int mark = markLength(bytes, 0, length);
-        if (mark == 0) {
+        int bomBytes = bomLength(bytes, 0, length);
+        if (bomBytes == 0) {
             return new UnicodeText(bytes, length);
         }
-        return new UnicodeText(Arrays.copyOfRange(bytes, mark, length), length - mark);
+        return new UnicodeText(Arrays.copyOfRange(bytes, bomBytes, length), length - bomBytes);
     }
 
     /** Returns the length of the UTF-8 byte order mark at the given offset, or 0 if there is none. */
-    public static int markLength(byte[] bytes, int at, int end) {
-        int length = UTF_8_MARK.length;
-        return end - at >= length && Arrays.equals(bytes, at, at + length, UTF_8_MARK, 0, length) ? length : 0;
+    public static int bomLength(byte[] bytes, int offset, int end) {
+        int length = UTF_8_BOM.length;
+        return end - offset >= length && Arrays.equals(bytes, offset, offset + length, UTF_8_BOM, 0, length) ? length : 0;
     }
 
     /**
@@ -68,7 +68,7 @@ public final class UnicodeText {
      * Replaces carriage returns with line feeds if the text has no line feed, as in files from old Mac programs.
      * Modifies the backing array in place, and returns this object.
      */
-    public UnicodeText withLineFeeds() {
+    public UnicodeText convertMacLineEndings() {
         for (int i = 0; i < length; i++) {
             if (bytes[i] == '\n') {
                 return this;
@@ -90,10 +90,10 @@ public final class UnicodeText {
         return length;
     }
 
-    private static UnicodeText decoded(byte[] bytes, int length, Charset charset) throws CharacterCodingException {
-        int mark = (bytes[0] & 0xFF) >= 0xFE ? 2 : 0;
+    private static UnicodeText transcodeToUtf8(byte[] bytes, int length, Charset charset) throws CharacterCodingException {
+        int bomBytes = (bytes[0] & 0xFF) >= 0xFE ? 2 : 0;
         byte[] utf8 = charset.newDecoder()
-                .decode(ByteBuffer.wrap(bytes, mark, length - mark))
+                .decode(ByteBuffer.wrap(bytes, bomBytes, length - bomBytes))
                 .toString()
                 .getBytes(StandardCharsets.UTF_8);
         return new UnicodeText(utf8, utf8.length);

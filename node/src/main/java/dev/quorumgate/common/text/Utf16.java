@@ -35,7 +35,7 @@ public final class Utf16 {
      * Truncates a string to at most {@code lengthMax} characters, including an ellipsis if anything was removed. Never
      * splits a surrogate pair.
      */
-    public static String cut(String text, int lengthMax) {
+    public static String truncate(String text, int lengthMax) {
         if (text.length() <= lengthMax) {
             return text;
         }
@@ -44,7 +44,7 @@ public final class Utf16 {
     }
 
     /** Returns at most the last {@code lengthMax} characters of a string. Never splits a surrogate pair. */
-    public static String tail(String text, int lengthMax) {
+    public static String lastChars(String text, int lengthMax) {
         int start = Math.max(0, text.length() - lengthMax);
         return text.substring(start > 0 && Character.isLowSurrogate(text.charAt(start)) ? start + 1 : start);
     }

@@ -12,30 +12,30 @@ import java.util.stream.Stream;
  * @param <P> the location of an error, such as a flag or a line in a file
  */
 public final class ValidationErrors<P extends Comparable<? super P>> {
-    private final List<String> withoutPlace = new ArrayList<>();
-    private final SortedMap<P, List<String>> byPlace = new TreeMap<>();
+    private final List<String> generalErrors = new ArrayList<>();
+    private final SortedMap<P, List<String>> errorsByLocation = new TreeMap<>();
     private final SortedMap<P, List<String>> warnings = new TreeMap<>();
 
-    public void add(String problem) {
-        withoutPlace.add(problem);
+    public void add(String error) {
+        generalErrors.add(error);
     }
 
-    public void add(P place, String problem) {
-        byPlace.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + problem);
+    public void add(P location, String error) {
+        errorsByLocation.computeIfAbsent(location, key -> new ArrayList<>()).add(location + ": " + error);
     }
 
     /** Adds a warning, which does not make the input invalid. */
-    public void warn(P place, String warning) {
-        warnings.computeIfAbsent(place, any -> new ArrayList<>()).add(place + ": " + warning);
+    public void addWarning(P location, String warning) {
+        warnings.computeIfAbsent(location, key -> new ArrayList<>()).add(location + ": " + warning);
     }
 
     public boolean isEmpty() {
-        return withoutPlace.isEmpty() && byPlace.isEmpty();
+        return generalErrors.isEmpty() && errorsByLocation.isEmpty();
     }
 
     /** Returns one line per error: first the errors without a location, then the rest in location order. */
-    public List<String> all() {
-        return Stream.concat(withoutPlace.stream(), byPlace.values().stream().flatMap(List::stream))
+    public List<String> errors() {
+        return Stream.concat(generalErrors.stream(), errorsByLocation.values().stream().flatMap(List::stream))
                 .toList();
     }
 
@@ -47,6 +47,6 @@ public final class ValidationErrors<P extends Comparable<? super P>> {
     /** Returns all errors on one line. */
     @Override
     public String toString() {
-        return String.join("; ", all());
+        return String.join("; ", errors());
     }
 }

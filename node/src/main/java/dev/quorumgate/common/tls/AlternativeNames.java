@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Reads and matches a certificate's subject alternative names (RFC 5280, section 4.2.1.6). */
 public final class AlternativeNames {
     /** The {@code GeneralName} tags for email addresses, DNS names, URIs and IP addresses. */
-    private static final Set<Integer> KINDS = Set.of(1, 2, 6, 7);
+    private static final Set<Integer> NAME_TYPES = Set.of(1, 2, 6, 7);
 
     /** Matches possible IPv6 literals. The required colon keeps {@link InetAddress} from doing a DNS lookup. */
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
@@ -22,9 +22,9 @@ public final class AlternativeNames {
     private AlternativeNames() {}
 
     /** Returns whether a certificate is valid for a host name or IP address. */
-    public static boolean isFor(X509Certificate certificate, String host) {
+    public static boolean isValidForHost(X509Certificate certificate, String host) {
         try {
-            return match(of(certificate), host);
+            return matchesHost(of(certificate), host);
         } catch (CertificateParsingException e) {
             return false;
         }
@@ -33,13 +33,13 @@ public final class AlternativeNames {
     /** Returns the certificate's alternative names of type email, DNS, URI or IP address. */
     public static List<String> of(X509Certificate certificate) throws CertificateParsingException {
         List<String> names = new ArrayList<>();
-        Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-        if (all == null) {
+        Collection<List<?>> entries = certificate.getSubjectAlternativeNames();
+        if (entries == null) {
             return names;
         }
-        for (List<?> name : all) {
-            if (KINDS.contains(name.get(0)) && name.get(1) instanceof String text) {
-                names.add(canonical(text));
+        for (List<?> name : entries) {
+            if (NAME_TYPES.contains(name.get(0)) && name.get(1) instanceof String text) {
+                names.add(normalize(text));
             }
         }
         return names;
@@ -48,17 +48,17 @@ public final class AlternativeNames {
     /**
      * Returns whether any of the names matches the host. A wildcard matches the first label (RFC 6125, section 6.4).
      */
-    static boolean match(List<String> names, String host) {
-        String wanted = canonical(host).toLowerCase(Locale.ROOT);
-        int dot = wanted.indexOf('.');
-        String wildcard = dot < 0 ? wanted : "*" + wanted.substring(dot);
+    static boolean matchesHost(List<String> names, String host) {
+        String normalizedHost = normalize(host).toLowerCase(Locale.ROOT);
+        int dot = normalizedHost.indexOf('.');
+        String wildcard = dot < 0 ? normalizedHost : "*" + normalizedHost.substring(dot);
         return names.stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
-                .anyMatch(name -> name.equals(wanted) || name.equals(wildcard));
+                .anyMatch(name -> name.equals(normalizedHost) || name.equals(wildcard));
     }
 
     /** Normalizes IPv6 addresses, which have many spellings. Other names stay unchanged. */
-    public static String canonical(String name) {
+    public static String normalize(String name) {
         if (!IPV6.matcher(name).matches()) {
             return name;
         }

@@ -22,13 +22,13 @@ public final class BoundedFileReader {
      *
      * @throws IOException if the file is unreadable, too large or not text; the message names the file and the reason
      */
-    public static String text(Path file) throws IOException {
-        return decode("file '" + file + "'", bytes(file));
+    public static String readText(Path file) throws IOException {
+        return decode("file '" + file + "'", readBytes(file));
     }
 
     /** Reads at most 1 MiB of text from a stream, which error messages call {@code name}. */
-    public static String text(String name, InputStream in) throws IOException {
-        return decode(name, bytes(in));
+    public static String readText(String name, InputStream in) throws IOException {
+        return decode(name, readBytes(in));
     }
 
     private static String decode(String name, byte[] bytes) throws IOException {
@@ -39,7 +39,7 @@ public final class BoundedFileReader {
         }
     }
 
-    private static byte[] bytes(InputStream in) throws IOException {
+    private static byte[] readBytes(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
             throw new IOException("it has more than " + BYTES_MAX + " bytes; is it the right file?");
@@ -47,9 +47,9 @@ public final class BoundedFileReader {
         return bytes;
     }
 
-    private static byte[] bytes(Path file) throws IOException {
+    private static byte[] readBytes(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return bytes(in);
+            return readBytes(in);
         } catch (NoSuchFileException e) {
             throw new IOException("file '" + file + "' does not exist", e);
         } catch (AccessDeniedException e) {
@@ -65,7 +65,7 @@ public final class BoundedFileReader {
     /** Returns a string that changes when the file's content changes, or when the file becomes unreadable. */
     public static String fingerprint(Path file) {
         try {
-            return HexFormat.of().formatHex(Sha256.of(bytes(file)));
+            return HexFormat.of().formatHex(Sha256.of(readBytes(file)));
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }

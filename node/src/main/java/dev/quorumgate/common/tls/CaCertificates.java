@@ -15,27 +15,27 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Builds JDK trust managers and TLS contexts from CA certificates. */
 public final class CaCertificates {
     /** The CAs in the system trust store, or an empty list if the store cannot be read. */
-    static final Supplier<List<X509Certificate>> OF_SYSTEM = Suppliers.memoize(CaCertificates::ofSystem);
+    static final Supplier<List<X509Certificate>> SYSTEM_CAS = Suppliers.memoize(CaCertificates::loadSystemCas);
 
     private CaCertificates() {}
 
     /** Returns a client TLS context that trusts server certificates signed by the given CAs. */
-    public static SSLContext clientContext(List<X509Certificate> caCerts) throws GeneralSecurityException {
+    public static SSLContext newClientContext(List<X509Certificate> caCerts) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {trustManager(caCerts)}, null);
+        context.init(null, new TrustManager[] {newTrustManager(caCerts)}, null);
         return context;
     }
 
-    private static List<X509Certificate> ofSystem() {
+    private static List<X509Certificate> loadSystemCas() {
         try {
-            return List.of(trustManager(List.of()).getAcceptedIssuers());
+            return List.of(newTrustManager(List.of()).getAcceptedIssuers());
         } catch (GeneralSecurityException e) {
             return List.of();
         }
     }
 
     /** Returns a trust manager for the given CAs, or for the system's CAs if the list is empty. */
-    static X509ExtendedTrustManager trustManager(List<X509Certificate> caCerts) throws GeneralSecurityException {
+    static X509ExtendedTrustManager newTrustManager(List<X509Certificate> caCerts) throws GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try {
             store.load(null, null);

@@ -32,16 +32,16 @@ public record CertificateChain(List<X509Certificate> certificates) {
     public static CertificateChain of(List<X509Certificate> chain, List<X509Certificate> caCerts) {
         // Loading the system's CAs takes time, and a lone certificate does not need them.
         List<X509Certificate> trusted =
-                caCerts.isEmpty() && chain.size() > 1 ? CaCertificates.OF_SYSTEM.get() : caCerts;
-        return to(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
+                caCerts.isEmpty() && chain.size() > 1 ? CaCertificates.SYSTEM_CAS.get() : caCerts;
+        return buildPathTo(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
     }
 
     /**
      * Builds a path by following issuers from the leaf until it reaches one of the given CAs, a root, or the end of the
      * chain.
      */
-    public static CertificateChain to(List<X500Principal> caCerts, List<X509Certificate> chain) {
-        Set<X500Principal> anchors = new HashSet<>(caCerts);
+    public static CertificateChain buildPathTo(List<X500Principal> caNames, List<X509Certificate> chain) {
+        Set<X500Principal> anchors = new HashSet<>(caNames);
         Instant now = Instant.now();
         Comparator<X509Certificate> preference = Comparator.comparing(
                         (X509Certificate each) -> new CertificateChain(List.of(each)).isValidAt(now))
@@ -68,7 +68,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
     }
 
     /** Returns the name of the CA that issued the last certificate in the chain. */
-    public X500Principal ca() {
+    public X500Principal caName() {
         return certificates.get(certificates.size() - 1).getIssuerX500Principal();
     }
 
@@ -76,7 +76,7 @@ public record CertificateChain(List<X509Certificate> certificates) {
         return Collections.min(certificates, Comparator.comparing(X509Certificate::getNotAfter));
     }
 
-    private X509Certificate lastToStart() {
+    private X509Certificate lastToBecomeValid() {
         return Collections.max(certificates, Comparator.comparing(X509Certificate::getNotBefore));
     }
 
@@ -84,22 +84,22 @@ public record CertificateChain(List<X509Certificate> certificates) {
         return firstToExpire().getNotAfter().toInstant();
     }
 
-    public Instant start() {
-        return lastToStart().getNotBefore().toInstant();
+    public Instant validFrom() {
+        return lastToBecomeValid().getNotBefore().toInstant();
     }
 
     public boolean isValidAt(Instant time) {
-        return problemAt(time).isEmpty();
+        return validityErrorAt(time).isEmpty();
     }
 
     /**
      * Returns a message naming the certificate that is expired or not yet valid at the given time, or empty if the
      * chain is valid.
      */
-    public Optional<String> problemAt(Instant time) {
+    public Optional<String> validityErrorAt(Instant time) {
         if (time.isAfter(expiry())) {
-            return Optional.of(CertificateErrors.expired(firstToExpire()));
+            return Optional.of(CertificateErrors.expiredMessage(firstToExpire()));
         }
-        return time.isBefore(start()) ? Optional.of(CertificateErrors.notYetValid(lastToStart())) : Optional.empty();
+        return time.isBefore(validFrom()) ? Optional.of(CertificateErrors.notYetValidMessage(lastToBecomeValid())) : Optional.empty();
     }
 }

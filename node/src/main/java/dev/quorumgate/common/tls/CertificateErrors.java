@@ -24,17 +24,17 @@ final class CertificateErrors {
      * @param host the host that the certificate must be valid for, or empty for any host
      * @param caCerts the file with the trusted CAs
      */
-    static String refusal(X509Certificate[] chain, CertificateException failure, String host, Path caCerts) {
-        String name = name(chain[0]);
+    static String describeRejection(X509Certificate[] chain, CertificateException failure, String host, Path caCerts) {
+        String name = subjectName(chain[0]);
         Instant now = Instant.now();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
-                return expired(
-                        firstMatching(chain, each -> time(each.getNotAfter()).isBefore(now)));
+                return expiredMessage(
+                        firstMatchOrLeaf(chain, each -> truncateToSeconds(each.getNotAfter()).isBefore(now)));
             }
             if (cause instanceof CertificateNotYetValidException) {
-                return notYetValid(firstMatching(
-                                chain, each -> time(each.getNotBefore()).isAfter(now)))
+                return notYetValidMessage(firstMatchOrLeaf(
+                                chain, each -> truncateToSeconds(each.getNotBefore()).isAfter(now)))
                         + "; wait until then, or check the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
@@ -45,7 +45,7 @@ final class CertificateErrors {
         }
         String message = String.valueOf(failure.getMessage());
         if (!host.isEmpty() && (message.contains("subject alternative") || message.contains("No name matching"))) {
-            return "the certificate of " + name + " is not valid for " + host + ": it has the names " + names(chain[0]);
+            return "the certificate of " + name + " is not valid for " + host + ": it has the names " + describeAlternativeNames(chain[0]);
         }
         if (message.contains("xtended key usage")) {
             return "the certificate of " + name
@@ -55,19 +55,19 @@ final class CertificateErrors {
         return "the certificate of " + name + " is invalid: " + message;
     }
 
-    static String expired(X509Certificate certificate) {
-        return "the certificate of " + name(certificate) + " expired on " + time(certificate.getNotAfter());
+    static String expiredMessage(X509Certificate certificate) {
+        return "the certificate of " + subjectName(certificate) + " expired on " + truncateToSeconds(certificate.getNotAfter());
     }
 
-    static String notYetValid(X509Certificate certificate) {
-        return "the certificate of " + name(certificate) + " is not valid before " + time(certificate.getNotBefore());
+    static String notYetValidMessage(X509Certificate certificate) {
+        return "the certificate of " + subjectName(certificate) + " is not valid before " + truncateToSeconds(certificate.getNotBefore());
     }
 
-    static String name(X509Certificate certificate) {
+    static String subjectName(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().getName();
     }
 
-    static Object names(X509Certificate certificate) {
+    static Object describeAlternativeNames(X509Certificate certificate) {
         try {
             return AlternativeNames.of(certificate);
         } catch (CertificateParsingException e) {
@@ -75,11 +75,11 @@ final class CertificateErrors {
         }
     }
 
-    static Instant time(Date date) {
+    static Instant truncateToSeconds(Date date) {
         return date.toInstant().truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static X509Certificate firstMatching(X509Certificate[] chain, Predicate<X509Certificate> test) {
+    private static X509Certificate firstMatchOrLeaf(X509Certificate[] chain, Predicate<X509Certificate> test) {
         return Stream.of(chain).filter(test).findFirst().orElse(chain[0]);
     }
 }

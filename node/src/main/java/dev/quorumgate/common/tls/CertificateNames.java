@@ -19,8 +19,8 @@ public final class CertificateNames {
     public static List<String> of(X509Certificate certificate) {
         try {
             List<String> names = new ArrayList<>();
-            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (part.getType().equals("CN") && part.getValue() instanceof String name) {
+            for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (rdn.getType().equals("CN") && rdn.getValue() instanceof String name) {
                     names.add(name);
                 }
             }

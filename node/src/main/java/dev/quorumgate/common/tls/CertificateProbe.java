@@ -13,18 +13,18 @@ import javax.net.ssl.TrustManager;
  * sent. Thread-safe.
  */
 public final class CertificateProbe extends TrustManagerAdapter {
-    private volatile Optional<List<X509Certificate>> served = Optional.empty();
+    private volatile Optional<List<X509Certificate>> serverChain = Optional.empty();
 
     /** Returns a client TLS context that records the server's certificates and fails every handshake. */
-    public SSLContext context() throws GeneralSecurityException {
+    public SSLContext newClientContext() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {this}, null);
         return context;
     }
 
     /** Returns the unverified chain that a server last presented, or empty if no handshake got that far. */
-    public Optional<List<X509Certificate>> chain() {
-        return served;
+    public Optional<List<X509Certificate>> serverChain() {
+        return serverChain;
     }
 
     @Override
@@ -33,8 +33,8 @@ public final class CertificateProbe extends TrustManagerAdapter {
     }
 
     @Override
-    void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
-        served = Optional.of(List.of(chain));
+    void checkTrusted(X509Certificate[] chain, String host, TrustCheck check) throws CertificateException {
+        serverChain = Optional.of(List.of(chain));
         throw new CertificateException("the probe only reads the certificate");
     }
 }

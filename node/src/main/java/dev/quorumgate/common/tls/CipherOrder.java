@@ -11,12 +11,12 @@ import java.util.List;
  */
 public final class CipherOrder {
     public static final String CHACHA20 = "TLS_CHACHA20_POLY1305_SHA256";
-    private static final boolean HAS_C2 = hasC2();
+    private static final boolean HAS_C2 = hasC2Compiler();
 
     private CipherOrder() {}
 
     /** Returns the cipher suites, reordered so that the fastest suite in this JVM comes first. */
-    public static List<String> fastestFirst(List<String> suites) {
+    public static List<String> sortFastestFirst(List<String> suites) {
         return HAS_C2
                 ? suites
                 : suites.stream()
@@ -24,7 +24,7 @@ public final class CipherOrder {
                         .toList();
     }
 
-    private static boolean hasC2() {
+    private static boolean hasC2Compiler() {
         try {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             return jvm == null

@@ -18,7 +18,7 @@ public final class ClientTrustManager extends TrustManagerAdapter {
     private ClientTrustManager(Optional<X509ExtendedTrustManager> verifier, Collection<String> allowedNames) {
         this.verifier = verifier;
         this.allowedNames =
-                allowedNames.stream().map(AlternativeNames::canonical).collect(Collectors.toUnmodifiableSet());
+                allowedNames.stream().map(AlternativeNames::normalize).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
@@ -28,21 +28,21 @@ public final class ClientTrustManager extends TrustManagerAdapter {
      * @param allowedNames the DNS, email, IP or URI names of which a certificate needs at least one, or empty to allow
      *     any name
      */
-    public static ClientTrustManager verifying(List<X509Certificate> caCerts, Collection<String> allowedNames)
+    public static ClientTrustManager withCaVerification(List<X509Certificate> caCerts, Collection<String> allowedNames)
             throws GeneralSecurityException {
-        return new ClientTrustManager(Optional.of(CaCertificates.trustManager(caCerts)), allowedNames);
+        return new ClientTrustManager(Optional.of(CaCertificates.newTrustManager(caCerts)), allowedNames);
     }
 
     /**
      * Returns a trust manager that ignores the issuer. It accepts any certificate with an allowed name, or every
      * certificate if {@code allowedNames} is empty.
      */
-    public static ClientTrustManager unverified(Collection<String> allowedNames) {
+    public static ClientTrustManager withoutCaVerification(Collection<String> allowedNames) {
         return new ClientTrustManager(Optional.empty(), allowedNames);
     }
 
     @Override
-    void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
+    void checkTrusted(X509Certificate[] chain, String host, TrustCheck check) throws CertificateException {
         if (verifier.isPresent()) {
             verifier.get().checkClientTrusted(chain, "UNKNOWN");
             // The JDK does not check the validity period of a certificate that is itself a trusted CA.

@@ -15,7 +15,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param chain the certificates, leaf first
  */
 public record Credentials(List<X509Certificate> chain, PrivateKey key) {
-    private static final Map<String, String> SIGNATURES = Map.of(
+    private static final Map<String, String> SIGNATURE_ALGORITHMS = Map.of(
             "RSA", "SHA256withRSA",
             "EC", "SHA256withECDSA",
             "EdDSA", "EdDSA");
@@ -30,8 +30,8 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
      * @throws InvalidPemException if the key belongs to another certificate
      */
     public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws InvalidPemException {
-        if (!belongTogether(chain.get(0), key)) {
-            boolean isReversed = belongTogether(chain.get(chain.size() - 1), key);
+        if (!isMatchingKey(chain.get(0), key)) {
+            boolean isReversed = isMatchingKey(chain.get(chain.size() - 1), key);
             throw new InvalidPemException("the private key does not belong to the certificate for "
                     + chain.get(0).getSubjectX500Principal()
                     + (isReversed
@@ -42,9 +42,9 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Returns a new key manager that presents these credentials. */
-    public X509ExtendedKeyManager keyManager() {
+    public X509ExtendedKeyManager newKeyManager() {
         AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
-        showBy(manager);
+        installIn(manager);
         return manager;
     }
 
@@ -52,25 +52,25 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
      * Makes the key manager present these credentials in new handshakes. Handshakes in progress keep the previous
      * certificate and key.
      */
-    void showBy(AdvancedTlsX509KeyManager manager) {
+    void installIn(AdvancedTlsX509KeyManager manager) {
         manager.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
     }
 
     /** Returns whether the private key matches the certificate's public key. */
-    public static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
-        String algorithm = SIGNATURES.get(key.getAlgorithm());
+    public static boolean isMatchingKey(X509Certificate certificate, PrivateKey key) {
+        String algorithm = SIGNATURE_ALGORITHMS.get(key.getAlgorithm());
         if (algorithm == null) {
             return certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm());
         }
         try {
-            Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(key);
-            signing.update((byte) 1);
-            byte[] signature = signing.sign();
-            Signature verifying = Signature.getInstance(algorithm);
-            verifying.initVerify(certificate.getPublicKey());
-            verifying.update((byte) 1);
-            return verifying.verify(signature);
+            Signature signer = Signature.getInstance(algorithm);
+            signer.initSign(key);
+            signer.update((byte) 1);
+            byte[] signature = signer.sign();
+            Signature verifier = Signature.getInstance(algorithm);
+            verifier.initVerify(certificate.getPublicKey());
+            verifier.update((byte) 1);
+            return verifier.verify(signature);
         } catch (GeneralSecurityException e) {
             return false; // the keys use different algorithms
         }

@@ -22,14 +22,14 @@ final class Der {
     private static final byte[] EC = {0x06, 0x07, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 0x02, 0x01};
 
     private final byte[] bytes;
-    private int next;
+    private int position;
 
     private Der(byte[] bytes) {
         this.bytes = bytes;
     }
 
-    static byte[] pkcs8OfRsa(byte[] pkcs1) {
-        return pkcs8(RSA, pkcs1);
+    static byte[] rsaToPkcs8(byte[] pkcs1) {
+        return wrapInPkcs8(RSA, pkcs1);
     }
 
     /**
@@ -37,55 +37,55 @@ final class Der {
      *
      * @throws InvalidPemException if the key does not name its curve, which PKCS#8 requires
      */
-    static byte[] pkcs8OfEc(byte[] sec1) throws InvalidPemException {
-        Der fields = new Der(new Der(sec1).content(SEQUENCE));
-        fields.content(INTEGER);
-        fields.content(OCTET_STRING);
-        byte[] curve = new Der(fields.content(PARAMETERS)).content(OBJECT_IDENTIFIER);
-        return pkcs8(joined(EC, element(OBJECT_IDENTIFIER, curve)), sec1);
+    static byte[] ecToPkcs8(byte[] sec1) throws InvalidPemException {
+        Der fields = new Der(new Der(sec1).readElement(SEQUENCE));
+        fields.readElement(INTEGER);
+        fields.readElement(OCTET_STRING);
+        byte[] curve = new Der(fields.readElement(PARAMETERS)).readElement(OBJECT_IDENTIFIER);
+        return wrapInPkcs8(concat(EC, encodeElement(OBJECT_IDENTIFIER, curve)), sec1);
     }
 
-    private static byte[] pkcs8(byte[] algorithm, byte[] older) {
-        return element(
+    private static byte[] wrapInPkcs8(byte[] algorithm, byte[] legacyKey) {
+        return encodeElement(
                 SEQUENCE,
-                joined(element(INTEGER, new byte[] {0}), element(SEQUENCE, algorithm), element(OCTET_STRING, older)));
+                concat(encodeElement(INTEGER, new byte[] {0}), encodeElement(SEQUENCE, algorithm), encodeElement(OCTET_STRING, legacyKey)));
     }
 
     /** Reads the next DER element, which must have the given tag, and returns its content. */
-    private byte[] content(int tag) throws InvalidPemException {
-        int found = read();
-        int length = read();
+    private byte[] readElement(int tag) throws InvalidPemException {
+        int actualTag = readByte();
+        int length = readByte();
         if (length > 0x80) {
             int sizeBytes = length & 0x7F;
             length = 0;
             for (int i = 0; i < sizeBytes; i++) {
                 if (length > bytes.length) {
-                    throw damaged();
+                    throw corruptKeyError();
                 }
-                length = length << 8 | read();
+                length = length << 8 | readByte();
             }
         }
-        if (found != tag || length < 0 || length > bytes.length - next) {
-            throw damaged();
+        if (actualTag != tag || length < 0 || length > bytes.length - position) {
+            throw corruptKeyError();
         }
-        byte[] content = Arrays.copyOfRange(bytes, next, next + length);
-        next += length;
+        byte[] content = Arrays.copyOfRange(bytes, position, position + length);
+        position += length;
         return content;
     }
 
-    private int read() throws InvalidPemException {
-        if (next >= bytes.length) {
-            throw damaged();
+    private int readByte() throws InvalidPemException {
+        if (position >= bytes.length) {
+            throw corruptKeyError();
         }
-        return bytes[next++] & 0xFF;
+        return bytes[position++] & 0xFF;
     }
 
-    private static InvalidPemException damaged() {
+    private static InvalidPemException corruptKeyError() {
         return new InvalidPemException("its EC PRIVATE KEY is damaged, or does not name its curve; "
                 + "'openssl pkey -in old.key -out new.key' writes it in a form that does");
     }
 
-    private static byte[] element(int tag, byte[] content) {
+    private static byte[] encodeElement(int tag, byte[] content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
         if (content.length >= 0x80) {
@@ -100,7 +100,7 @@ final class Der {
         return out.toByteArray();
     }
 
-    private static byte[] joined(byte[]... parts) {
+    private static byte[] concat(byte[]... parts) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             out.writeBytes(part);

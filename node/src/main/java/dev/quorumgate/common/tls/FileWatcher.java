@@ -15,12 +15,12 @@ import java.util.Map;
  * links. Not thread-safe.
  */
 public final class FileWatcher {
-    /** The interval at which callers should invoke {@link #check}. */
+    /** The interval at which callers should invoke {@link #poll}. */
     public static final long PERIOD_MILLIS = 500;
 
     private final Runnable reload;
-    private final Map<Path, String> read = new HashMap<>();
-    private Map<Path, String> seen = Map.of();
+    private final Map<Path, String> loadedFingerprints = new HashMap<>();
+    private Map<Path, String> polledFingerprints = Map.of();
     private Instant reloadAt = Instant.MAX;
 
     /**
@@ -36,7 +36,7 @@ public final class FileWatcher {
      * Watches files until the next reload. Call this before reading the files, so that no change in between is missed.
      */
     public void watch(Collection<Path> files) {
-        files.forEach(file -> read.put(file, BoundedFileReader.fingerprint(file)));
+        files.forEach(file -> loadedFingerprints.put(file, BoundedFileReader.fingerprint(file)));
     }
 
     /** Schedules a reload for the given time, even if no file has changed by then. */
@@ -45,14 +45,14 @@ public final class FileWatcher {
     }
 
     /** Polls the files once, and reloads them if a change has stabilized or a scheduled reload is due. */
-    public void check() {
-        Map<Path, String> now = new HashMap<>(read);
-        now.replaceAll((file, before) -> BoundedFileReader.fingerprint(file));
-        if (!now.equals(seen)) {
-            seen = now;
-        } else if (!now.equals(read) || Instant.now().isAfter(reloadAt)) {
+    public void poll() {
+        Map<Path, String> current = new HashMap<>(loadedFingerprints);
+        current.replaceAll((file, previous) -> BoundedFileReader.fingerprint(file));
+        if (!current.equals(polledFingerprints)) {
+            polledFingerprints = current;
+        } else if (!current.equals(loadedFingerprints) || Instant.now().isAfter(reloadAt)) {
             reloadAt = Instant.MAX;
-            read.clear();
+            loadedFingerprints.clear();
             reload.run();
         }
     }

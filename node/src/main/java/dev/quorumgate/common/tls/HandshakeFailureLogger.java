@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class HandshakeFailureLogger {
     private static final Logger logger = LoggerFactory.getLogger(HandshakeFailureLogger.class);
 
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final int KEPT_MAX = 1000;
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int KEYS_MAX = 1000;
 
     /** The common part of the JDK's messages for a missing client certificate, which vary by TLS version. */
     private static final String NO_CERTIFICATE = "empty client certificate chain";
@@ -34,33 +34,33 @@ public final class HandshakeFailureLogger {
     /**
      * Logs a client's failed handshake with this node, if TLS or a certificate was the cause.
      *
-     * @param port the name by which operators know the port, such as its flag
+     * @param portName the name by which operators know the port, such as its flag
      */
-    public void ofCaller(String port, @Nullable SocketAddress caller, Throwable failure) {
-        reason(failure).ifPresent(reason -> ofCaller(port, caller, reason));
+    public void logInboundFailure(String portName, @Nullable SocketAddress caller, Throwable failure) {
+        describeTlsFailure(failure).ifPresent(reason -> logInboundFailure(portName, caller, reason));
     }
 
     /** Logs that this node rejected a client for the given reason. */
-    public void ofCaller(String port, @Nullable SocketAddress caller, String reason) {
-        if (isNew(port + host(caller) + reason)) {
-            logger.warn("{}: rejected a connection from {}: {}", port, text(caller), reason);
+    public void logInboundFailure(String portName, @Nullable SocketAddress caller, String reason) {
+        if (shouldLog(portName + formatHost(caller) + reason)) {
+            logger.warn("{}: rejected a connection from {}: {}", portName, formatAddress(caller), reason);
         }
     }
 
     /** Logs a failed connection to another node, if TLS or a certificate was the cause. */
-    public void ofServer(String address, Throwable failure) {
-        reason(failure).ifPresent(reason -> ofServer(address, reason));
+    public void logOutboundFailure(String address, Throwable failure) {
+        describeTlsFailure(failure).ifPresent(reason -> logOutboundFailure(address, reason));
     }
 
     /** Logs that this node cannot connect to another node for the given reason. */
-    public void ofServer(String address, String reason) {
-        if (isNew(address + reason)) {
+    public void logOutboundFailure(String address, String reason) {
+        if (shouldLog(address + reason)) {
             logger.warn("cannot connect to {}: {}", address, reason);
         }
     }
 
     /** Returns the reason why a connection failed, or empty if the failure is unrelated to TLS and certificates. */
-    public static Optional<String> reason(Throwable failure) {
+    public static Optional<String> describeTlsFailure(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
                 return Optional.of(String.valueOf(cause.getMessage()));
@@ -68,13 +68,13 @@ public final class HandshakeFailureLogger {
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SSLException tls) {
-                return reason(tls);
+                return describeTlsFailure(tls);
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<String> reason(SSLException failure) {
+    private static Optional<String> describeTlsFailure(SSLException failure) {
         String message = String.valueOf(failure.getMessage());
         if (message.toLowerCase(Locale.ROOT).contains(NO_CERTIFICATE)) {
             return Optional.of("it has no certificate");
@@ -92,24 +92,24 @@ public final class HandshakeFailureLogger {
                 : Optional.empty();
     }
 
-    private static String host(@Nullable SocketAddress caller) {
-        return caller instanceof InetSocketAddress internet ? internet.getHostString() : String.valueOf(caller);
+    private static String formatHost(@Nullable SocketAddress caller) {
+        return caller instanceof InetSocketAddress inetAddress ? inetAddress.getHostString() : String.valueOf(caller);
     }
 
-    private static String text(@Nullable SocketAddress caller) {
-        return caller instanceof InetSocketAddress internet
-                ? internet.getHostString() + ":" + internet.getPort()
+    private static String formatAddress(@Nullable SocketAddress caller) {
+        return caller instanceof InetSocketAddress inetAddress
+                ? inetAddress.getHostString() + ":" + inetAddress.getPort()
                 : String.valueOf(caller);
     }
 
-    private synchronized boolean isNew(String key) {
+    private synchronized boolean shouldLog(String key) {
         long now = System.nanoTime();
-        Long before = loggedAtNanos.remove(key);
-        if (before == null && loggedAtNanos.size() >= KEPT_MAX) {
+        Long lastLoggedNanos = loggedAtNanos.remove(key);
+        if (lastLoggedNanos == null && loggedAtNanos.size() >= KEYS_MAX) {
             loggedAtNanos.remove(loggedAtNanos.keySet().iterator().next());
         }
-        boolean isNew = before == null || now - before > PAUSE_NANOS;
-        loggedAtNanos.put(key, isNew ? Long.valueOf(now) : before);
-        return isNew;
+        boolean isDue = lastLoggedNanos == null || now - lastLoggedNanos > LOG_INTERVAL_NANOS;
+        loggedAtNanos.put(key, isDue ? Long.valueOf(now) : lastLoggedNanos);
+        return isDue;
     }
 }

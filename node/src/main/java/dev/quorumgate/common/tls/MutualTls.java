@@ -9,10 +9,10 @@ import javax.net.ssl.X509ExtendedKeyManager;
 /**
  * The TLS configuration of one side of a connection.
  *
- * @param keys supplies the local certificate and private key
- * @param trust decides which peer certificates are accepted
+ * @param keyManager supplies the local certificate and private key
+ * @param trustManager decides which peer certificates are accepted
  */
-public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
+public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trustManager) {
     /**
      * Loads the configuration for a short-lived client, which never reloads its files.
      *
@@ -20,16 +20,16 @@ public record MutualTls(X509ExtendedKeyManager keys, PeerTrustManager trust) {
      * @param certificate the client's certificate and key files, or empty to present no certificate
      * @throws IOException if a file is unusable
      */
-    public static MutualTls ofClient(Path caCerts, Optional<Pair> certificate) throws IOException {
-        X509ExtendedKeyManager keys = new AdvancedTlsX509KeyManager();
+    public static MutualTls loadForClient(Path caCerts, Optional<KeyPairFiles> certificate) throws IOException {
+        X509ExtendedKeyManager keyManager = new AdvancedTlsX509KeyManager();
         if (certificate.isPresent()) {
-            Pair files = certificate.get();
-            keys = PemFiles.credentials(files.certificate(), files.key()).keyManager();
+            KeyPairFiles files = certificate.get();
+            keyManager = PemFiles.readCredentials(files.certificate(), files.key()).newKeyManager();
         }
         PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts);
-        return new MutualTls(keys, PeerTrustManager.in(() -> file));
+        return new MutualTls(keyManager, PeerTrustManager.fromCaFile(() -> file));
     }
 
     /** The paths of the PEM files that contain a certificate and its private key. */
-    public record Pair(Path certificate, Path key) {}
+    public record KeyPairFiles(Path certificate, Path key) {}
 }

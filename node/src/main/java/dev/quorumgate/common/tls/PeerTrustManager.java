@@ -15,7 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A trust manager that accepts certificates signed by a CA in a reloadable CA file, and gives a human-readable reason
  * for each rejection. Thread-safe.
  *
- * <p>The peer must be a node, unless {@link #withOperators} is used. A node is recognized by a certificate that is
+ * <p>The peer must be a node, unless {@link #withOperatorsAllowed} is used. A node is recognized by a certificate that is
  * valid for a server, because no node starts without one.
  *
  * <p>gRPC's {@code AdvancedTlsX509TrustManager} is no substitute: it cannot check a certificate outside a handshake,
@@ -33,9 +33,9 @@ public final class PeerTrustManager extends TrustManagerAdapter {
          * @throws IOException if the file cannot be read, or contains no certificate
          */
         static CaFile read(Path path) throws IOException {
-            List<X509Certificate> caCerts = PemFiles.certificates(path);
+            List<X509Certificate> caCerts = PemFiles.readCertificates(path);
             try {
-                return new CaFile(path, CaCertificates.trustManager(caCerts));
+                return new CaFile(path, CaCertificates.newTrustManager(caCerts));
             } catch (GeneralSecurityException e) {
                 throw new IOException("file '" + path + "' is unusable: " + e.getMessage(), e);
             }
@@ -47,12 +47,12 @@ public final class PeerTrustManager extends TrustManagerAdapter {
         this.acceptsOperators = acceptsOperators;
     }
 
-    static PeerTrustManager in(Supplier<CaFile> file) {
+    static PeerTrustManager fromCaFile(Supplier<CaFile> file) {
         return new PeerTrustManager(List.of(file), false);
     }
 
     /** Returns a copy that also accepts operators, whose certificates allow only client authentication. */
-    public PeerTrustManager withOperators() {
+    public PeerTrustManager withOperatorsAllowed() {
         return new PeerTrustManager(files, true);
     }
 
@@ -60,7 +60,7 @@ public final class PeerTrustManager extends TrustManagerAdapter {
      * Returns a copy that also trusts the CAs of {@code other}. If both reject a certificate, this manager's reason is
      * reported.
      */
-    public PeerTrustManager or(PeerTrustManager other) {
+    public PeerTrustManager withCasFrom(PeerTrustManager other) {
         return new PeerTrustManager(
                 Stream.concat(files.stream(), other.files.stream()).distinct().toList(), acceptsOperators);
     }
@@ -74,21 +74,21 @@ public final class PeerTrustManager extends TrustManagerAdapter {
     }
 
     @Override
-    void check(X509Certificate[] chain, String host, Check check) throws CertificateException {
-        List<CertificateException> refusals = new ArrayList<>();
-        for (Supplier<CaFile> each : files) {
-            CaFile file = each.get();
+    void checkTrusted(X509Certificate[] chain, String host, TrustCheck check) throws CertificateException {
+        List<CertificateException> rejections = new ArrayList<>();
+        for (Supplier<CaFile> fileSupplier : files) {
+            CaFile file = fileSupplier.get();
             try {
-                check.by(file.manager());
+                check.verifyWith(file.manager());
                 if (!acceptsOperators) {
                     file.manager().checkServerTrusted(chain, "UNKNOWN");
                 }
                 chain[0].checkValidity(); // the JDK skips this check for a certificate that is itself a trusted CA
                 return;
             } catch (CertificateException e) {
-                refusals.add(new CertificateException(CertificateErrors.refusal(chain, e, host, file.path()), e));
+                rejections.add(new CertificateException(CertificateErrors.describeRejection(chain, e, host, file.path()), e));
             }
         }
-        throw refusals.get(0);
+        throw rejections.get(0);
     }
 }

@@ -28,7 +28,7 @@ public final class Pem {
     private Pem() {}
 
     private record Block(String type, String body) {
-        byte[] bytes() throws InvalidPemException {
+        byte[] decodeBody() throws InvalidPemException {
             if (body.contains("ENCRYPTED") || type.startsWith("ENCRYPTED")) {
                 throw new InvalidPemException("the key is encrypted, and a node cannot ask for its passphrase; "
                         + "'openssl pkey -in old.key -out new.key' writes it without one");
@@ -46,11 +46,11 @@ public final class Pem {
      *
      * @throws InvalidPemException if the text has no certificate, or an invalid certificate
      */
-    public static List<X509Certificate> certificates(String text) throws InvalidPemException {
+    public static List<X509Certificate> parseCertificates(String text) throws InvalidPemException {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Block block : blocks(text)) {
+        for (Block block : parseBlocks(text)) {
             if (block.type.equals(CERTIFICATE)) {
-                certificates.add(certificate(block.bytes(), certificates.size() + 1));
+                certificates.add(decodeCertificate(block.decodeBody(), certificates.size() + 1));
             }
         }
         if (certificates.isEmpty()) {
@@ -64,16 +64,16 @@ public final class Pem {
      *
      * @throws InvalidPemException if the text has no private key, or the key cannot be parsed
      */
-    public static PrivateKey privateKey(String text) throws InvalidPemException {
-        for (Block block : blocks(text)) {
+    public static PrivateKey parsePrivateKey(String text) throws InvalidPemException {
+        for (Block block : parseBlocks(text)) {
             if (block.type.endsWith(KEY_SUFFIX)) {
-                return key(pkcs8(block.type, block.bytes()));
+                return decodeKey(toPkcs8(block.type, block.decodeBody()));
             }
         }
         throw new InvalidPemException("contains no private key (-----BEGIN PRIVATE KEY-----)");
     }
 
-    private static List<Block> blocks(String text) throws InvalidPemException {
+    private static List<Block> parseBlocks(String text) throws InvalidPemException {
         List<Block> blocks = new ArrayList<>();
         int begin = text.indexOf(BEGIN);
         while (begin >= 0) {
@@ -94,7 +94,7 @@ public final class Pem {
         return blocks;
     }
 
-    private static X509Certificate certificate(byte[] der, int number) throws InvalidPemException {
+    private static X509Certificate decodeCertificate(byte[] der, int number) throws InvalidPemException {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
@@ -103,11 +103,11 @@ public final class Pem {
         }
     }
 
-    private static byte[] pkcs8(String type, byte[] der) throws InvalidPemException {
+    private static byte[] toPkcs8(String type, byte[] der) throws InvalidPemException {
         return switch (type) {
             case "PRIVATE KEY" -> der;
-            case "RSA PRIVATE KEY" -> Der.pkcs8OfRsa(der);
-            case "EC PRIVATE KEY" -> Der.pkcs8OfEc(der);
+            case "RSA PRIVATE KEY" -> Der.rsaToPkcs8(der);
+            case "EC PRIVATE KEY" -> Der.ecToPkcs8(der);
             default ->
                 throw new InvalidPemException(
                         "a key of its type cannot be used for TLS; expected PRIVATE KEY, RSA PRIVATE KEY or "
@@ -115,9 +115,9 @@ public final class Pem {
         };
     }
 
-    private static PrivateKey key(byte[] pkcs8) throws InvalidPemException {
+    private static PrivateKey decodeKey(byte[] pkcs8) throws InvalidPemException {
         for (String algorithm : KEY_ALGORITHMS) {
-            Optional<PrivateKey> key = key(algorithm, pkcs8);
+            Optional<PrivateKey> key = tryDecodeKey(algorithm, pkcs8);
             if (key.isPresent()) {
                 return key.get();
             }
@@ -125,7 +125,7 @@ public final class Pem {
         throw new InvalidPemException("its private key is invalid; it must be one of " + KEY_ALGORITHMS);
     }
 
-    private static Optional<PrivateKey> key(String algorithm, byte[] pkcs8) {
+    private static Optional<PrivateKey> tryDecodeKey(String algorithm, byte[] pkcs8) {
         try {
             return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
         } catch (GeneralSecurityException e) {

@@ -14,24 +14,24 @@ public record PemFiles(Path certificate, Path key, Path caCerts) {
     /** The name of the CA file in a certificate directory. */
     public static final String CA_CERTS = "ca.crt";
 
-    private interface Reading<T> {
-        T read(String pem) throws InvalidPemException;
+    private interface PemParser<T> {
+        T parse(String pem) throws InvalidPemException;
     }
 
     /**
      * Returns the file paths in a directory created by {@code quorumgate tls}. A cert-manager Secret uses the same file
      * names.
      */
-    public static PemFiles in(Path directory) {
+    public static PemFiles inDirectory(Path directory) {
         return new PemFiles(directory.resolve("tls.crt"), directory.resolve("tls.key"), directory.resolve(CA_CERTS));
     }
 
-    public static List<X509Certificate> certificates(Path file) throws IOException {
-        return read(file, Pem::certificates);
+    public static List<X509Certificate> readCertificates(Path file) throws IOException {
+        return read(file, Pem::parseCertificates);
     }
 
-    public static PrivateKey privateKey(Path file) throws IOException {
-        return read(file, Pem::privateKey);
+    public static PrivateKey readPrivateKey(Path file) throws IOException {
+        return read(file, Pem::parsePrivateKey);
     }
 
     /**
@@ -39,17 +39,17 @@ public record PemFiles(Path certificate, Path key, Path caCerts) {
      *
      * @throws IOException if a file is unreadable, or the key does not match
      */
-    public static Credentials credentials(Path certificate, Path key) throws IOException {
+    public static Credentials readCredentials(Path certificate, Path key) throws IOException {
         try {
-            return Credentials.of(certificates(certificate), privateKey(key));
+            return Credentials.of(readCertificates(certificate), readPrivateKey(key));
         } catch (InvalidPemException e) {
             throw new IOException("file '" + key + "': " + e.getMessage(), e);
         }
     }
 
-    private static <T> T read(Path file, Reading<T> reading) throws IOException {
+    private static <T> T read(Path file, PemParser<T> parser) throws IOException {
         try {
-            return reading.read(BoundedFileReader.text(file));
+            return parser.parse(BoundedFileReader.readText(file));
         } catch (InvalidPemException e) {
             throw new IOException("file '" + file + "' " + e.getMessage(), e);
         }

@@ -23,23 +23,23 @@ import org.slf4j.LoggerFactory;
 public final class ReloadingTls implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(ReloadingTls.class);
 
-    private static final long WARN_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final Duration NEAR_ITS_END = Duration.ofDays(14);
-    private static final Duration START_WAIT_MAX = Duration.ofMinutes(1);
+    private static final long EXPIRY_CHECK_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(14);
+    private static final Duration VALIDITY_WAIT_MAX = Duration.ofMinutes(1);
 
     private final PemFiles files;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final MutualTls managers = new MutualTls(keys, PeerTrustManager.in(() -> this.caCerts));
+    private final MutualTls mutualTls = new MutualTls(keys, PeerTrustManager.fromCaFile(() -> this.caCerts));
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final SingleThreadExecutor thread = new SingleThreadExecutor("certificates");
 
-    private volatile Supplier<CertificateChain> path;
+    private volatile Supplier<CertificateChain> currentChain;
     private volatile PeerTrustManager.CaFile caCerts;
-    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<String> reloadError = Optional.empty();
 
     private ReloadingTls(PemFiles files) throws IOException {
         this.files = files;
-        read();
+        loadFiles();
     }
 
     /**
@@ -51,7 +51,7 @@ public final class ReloadingTls implements Closeable {
     public static ReloadingTls open(PemFiles files) throws IOException {
         awaitValidity(files);
         ReloadingTls tls = new ReloadingTls(files);
-        tls.warnOfItsEnd();
+        tls.warnIfExpiring();
         return tls;
     }
 
@@ -60,44 +60,44 @@ public final class ReloadingTls implements Closeable {
      * valid if the CA's clock is ahead.
      */
     private static void awaitValidity(PemFiles files) throws IOException {
-        Instant start = CertificateChain.of(
-                        PemFiles.certificates(files.certificate()), PemFiles.certificates(files.caCerts()))
-                .start();
-        Duration wait = Duration.between(Instant.now(), start);
-        if (!wait.isNegative() && wait.compareTo(START_WAIT_MAX) <= 0) {
-            logger.warn("waiting until {}, when the certificate in '{}' becomes valid", start, files.certificate());
+        Instant validFrom = CertificateChain.of(
+                        PemFiles.readCertificates(files.certificate()), PemFiles.readCertificates(files.caCerts()))
+                .validFrom();
+        Duration wait = Duration.between(Instant.now(), validFrom);
+        if (!wait.isNegative() && wait.compareTo(VALIDITY_WAIT_MAX) <= 0) {
+            logger.warn("waiting until {}, when the certificate in '{}' becomes valid", validFrom, files.certificate());
             Uninterruptibles.sleepUninterruptibly(wait.toMillis() + 1, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Returns the key manager and trust manager, which always use the most recently loaded files. */
-    public MutualTls managers() {
-        return managers;
+    public MutualTls mutualTls() {
+        return mutualTls;
     }
 
     /** Returns the reason why the latest reload failed, or empty if the current files are usable. */
-    public Optional<String> problem() {
-        return problem;
+    public Optional<String> reloadError() {
+        return reloadError;
     }
 
     /** Returns the leaf certificate that is currently in use. */
     public X509Certificate certificate() {
-        return path.get().leaf();
+        return currentChain.get().leaf();
     }
 
     public Instant expiry() {
-        return path.get().expiry();
+        return currentChain.get().expiry();
     }
 
     /** Returns whether the certificate is valid for {@code host}, a DNS name or an IP address. */
-    public boolean isFor(String host) {
-        return AlternativeNames.isFor(certificate(), host);
+    public boolean isValidForHost(String host) {
+        return AlternativeNames.isValidForHost(certificate(), host);
     }
 
     /** Starts watching the files for changes and the certificate for expiry, until {@link #close}. */
-    public void follow() {
-        thread.every(FileWatcher.PERIOD_MILLIS, this::check);
-        thread.every(WARN_MILLIS, this::warnOfItsEnd);
+    public void startWatching() {
+        thread.schedulePeriodically(FileWatcher.PERIOD_MILLIS, this::pollFiles);
+        thread.schedulePeriodically(EXPIRY_CHECK_MILLIS, this::warnIfExpiring);
     }
 
     @Override
@@ -105,66 +105,66 @@ public final class ReloadingTls implements Closeable {
         thread.close();
     }
 
-    void check() {
-        watcher.check();
+    void pollFiles() {
+        watcher.poll();
     }
 
     private void reload() {
         try {
-            read();
-            problem = Optional.empty();
+            loadFiles();
+            reloadError = Optional.empty();
             logger.atInfo()
                     .addKeyValue("file", files.certificate())
-                    .addKeyValue("subject", CertificateErrors.name(certificate()))
+                    .addKeyValue("subject", CertificateErrors.subjectName(certificate()))
                     .addKeyValue("ends", expiry())
                     .log("certificate and CAs reloaded");
-            warnOfItsEnd();
+            warnIfExpiring();
         } catch (IOException e) {
-            problem = Optional.of(String.valueOf(e.getMessage()));
+            reloadError = Optional.of(String.valueOf(e.getMessage()));
             logger.error("the new certificate or CAs are unusable; the node keeps the old ones: {}", e.getMessage());
         }
     }
 
     /** Loads the files, and replaces the current certificate, key and CAs only if all files are usable. */
-    private void read() throws IOException {
+    private void loadFiles() throws IOException {
         watcher.watch(List.of(files.certificate(), files.key(), files.caCerts()));
-        Credentials credentials = PemFiles.credentials(files.certificate(), files.key());
+        Credentials credentials = PemFiles.readCredentials(files.certificate(), files.key());
         PeerTrustManager.CaFile trusted = PeerTrustManager.CaFile.read(files.caCerts());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
-        Supplier<CertificateChain> next = () -> CertificateChain.of(
+        Supplier<CertificateChain> newChain = () -> CertificateChain.of(
                 credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));
-        Instant start = next.get().start();
-        if (start.isAfter(Instant.now())) {
-            watcher.reloadAt(start);
+        Instant validFrom = newChain.get().validFrom();
+        if (validFrom.isAfter(Instant.now())) {
+            watcher.reloadAt(validFrom);
         }
         try {
-            PeerTrustManager others = PeerTrustManager.in(() -> trusted);
-            others.checkServerTrusted(chain, "UNKNOWN");
-            others.checkClientTrusted(chain, "UNKNOWN");
+            PeerTrustManager peerTrust = PeerTrustManager.fromCaFile(() -> trusted);
+            peerTrust.checkServerTrusted(chain, "UNKNOWN");
+            peerTrust.checkClientTrusted(chain, "UNKNOWN");
         } catch (CertificateException e) {
             throw new IOException(
                     "file '" + files.certificate() + "' would be rejected by all other nodes: " + e.getMessage(), e);
         }
-        credentials.showBy(keys);
-        path = next;
+        credentials.installIn(keys);
+        currentChain = newChain;
         caCerts = trusted;
     }
 
-    private void warnOfItsEnd() {
-        Instant end = expiry();
-        String subject = CertificateErrors.name(path.get().firstToExpire());
-        Duration left = Duration.between(Instant.now(), end);
-        if (left.isNegative()) {
+    private void warnIfExpiring() {
+        Instant expiresAt = expiry();
+        String subject = CertificateErrors.subjectName(currentChain.get().firstToExpire());
+        Duration remaining = Duration.between(Instant.now(), expiresAt);
+        if (remaining.isNegative()) {
             logger.error(
                     "the certificate in '{}' expired on {} ({}), and other nodes reject new connections; replace the file",
                     files.certificate(),
-                    end,
+                    expiresAt,
                     subject);
-        } else if (left.compareTo(NEAR_ITS_END) < 0) {
+        } else if (remaining.compareTo(EXPIRY_WARNING_PERIOD) < 0) {
             logger.warn(
                     "the certificate in '{}' expires on {} ({}); replace the file before then",
                     files.certificate(),
-                    end,
+                    expiresAt,
                     subject);
         }
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** A base class that routes the six check methods of {@link X509ExtendedTrustManager} to one abstract method. */
 abstract class TrustManagerAdapter extends X509ExtendedTrustManager {
     /** The client or server check that the JDK requested, which can be run against any trust manager. */
-    interface Check {
-        void by(X509ExtendedTrustManager manager) throws CertificateException;
+    interface TrustCheck {
+        void verifyWith(X509ExtendedTrustManager manager) throws CertificateException;
     }
 
     /**
@@ -20,40 +20,40 @@ abstract class TrustManagerAdapter extends X509ExtendedTrustManager {
      * @param chain the chain that the peer presented, leaf first
      * @param host the host that the certificate must be valid for, or empty for any host
      */
-    abstract void check(X509Certificate[] chain, String host, Check check) throws CertificateException;
+    abstract void checkTrusted(X509Certificate[] chain, String host, TrustCheck check) throws CertificateException;
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, "", manager -> manager.checkClientTrusted(chain, authType));
+        checkTrusted(chain, "", manager -> manager.checkClientTrusted(chain, authType));
     }
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
-        check(chain, "", manager -> manager.checkClientTrusted(chain, authType, socket));
+        checkTrusted(chain, "", manager -> manager.checkClientTrusted(chain, authType, socket));
     }
 
     @Override
     public final void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
-        check(chain, "", manager -> manager.checkClientTrusted(chain, authType, engine));
+        checkTrusted(chain, "", manager -> manager.checkClientTrusted(chain, authType, engine));
     }
 
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        check(chain, "", manager -> manager.checkServerTrusted(chain, authType));
+        checkTrusted(chain, "", manager -> manager.checkServerTrusted(chain, authType));
     }
 
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
-        check(chain, "", manager -> manager.checkServerTrusted(chain, authType, socket));
+        checkTrusted(chain, "", manager -> manager.checkServerTrusted(chain, authType, socket));
     }
 
     @Override
     public final void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
         String host = engine == null ? "" : String.valueOf(engine.getPeerHost());
-        check(chain, host, manager -> manager.checkServerTrusted(chain, authType, engine));
+        checkTrusted(chain, host, manager -> manager.checkServerTrusted(chain, authType, engine));
     }
 }

@@ -31,8 +31,8 @@ final class ArrayEdits {
     }
 
     static <T> T[] concat(T[] first, T[] second) {
-        T[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
+        T[] result = Arrays.copyOf(first, first.length + second.length);
+        System.arraycopy(second, 0, result, first.length, second.length);
+        return result;
     }
 }

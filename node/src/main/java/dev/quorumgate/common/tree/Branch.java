@@ -22,20 +22,20 @@ final class Branch<K, V> extends Node<K, V> {
         this.size = size;
     }
 
-    private static <K, V> Branch<K, V> counted(Object[] firstKeys, Object[] children) {
-        int entries = 0;
+    private static <K, V> Branch<K, V> fromArrays(Object[] firstKeys, Object[] children) {
+        int entryCount = 0;
         for (Object child : children) {
-            entries += ((Node<?, ?>) child).size();
+            entryCount += ((Node<?, ?>) child).size();
         }
-        return new Branch<>(firstKeys, children, entries);
+        return new Branch<>(firstKeys, children, entryCount);
     }
 
     static <K, V> Branch<K, V> of(Node<K, V> left, Node<K, V> right) {
-        return counted(new Object[] {left.firstKey(), right.firstKey()}, new Object[] {left, right});
+        return fromArrays(new Object[] {left.firstKey(), right.firstKey()}, new Object[] {left, right});
     }
 
     static <K, V> Branch<K, V> of(List<Node<K, V>> children) {
-        return counted(children.stream().map(Node::firstKey).toArray(), children.toArray());
+        return fromArrays(children.stream().map(Node::firstKey).toArray(), children.toArray());
     }
 
     int childCount() {
@@ -62,10 +62,10 @@ final class Branch<K, V> extends Node<K, V> {
      * Returns a copy of this branch in which the result of an insertion replaces the child at {@code position}. Splits
      * the copy if it overflows.
      */
-    Grown<K, V> withChild(int position, Grown<K, V> grown) {
-        Branch<K, V> updated = replacing(position, grown.left());
-        Node<K, V> right = grown.right();
-        return right == null ? Grown.one(updated) : updated.inserting(position + 1, right);
+    InsertResult<K, V> withGrownChild(int position, InsertResult<K, V> insertion) {
+        Branch<K, V> updated = replaceChild(position, insertion.left());
+        Node<K, V> right = insertion.right();
+        return right == null ? InsertResult.of(updated) : updated.insertChild(position + 1, right);
     }
 
     /**
@@ -75,9 +75,9 @@ final class Branch<K, V> extends Node<K, V> {
     @Nullable
     Node<K, V> withReducedChild(int position, @Nullable Node<K, V> reduced) {
         if (reduced == null) {
-            return children.length == 1 ? null : removing(position);
+            return children.length == 1 ? null : removeChild(position);
         }
-        return replacing(position, reduced).mended(position);
+        return replaceChild(position, reduced).mergeChildIfSparse(position);
     }
 
     @Override
@@ -87,7 +87,7 @@ final class Branch<K, V> extends Node<K, V> {
 
     @Override
     @Nullable
-    Node<K, V> joinedWith(Node<K, V> next) {
+    Node<K, V> tryMerge(Node<K, V> next) {
         Branch<K, V> other = (Branch<K, V>) next;
         if (children.length + other.children.length > CHILDREN_MAX * 3 / 4) {
             return null;
@@ -111,20 +111,20 @@ final class Branch<K, V> extends Node<K, V> {
         if (kept.isEmpty()) {
             return null;
         }
-        Branch<K, V> rest = of(kept);
-        return rest.size == size ? this : rest;
+        Branch<K, V> filtered = of(kept);
+        return filtered.size == size ? this : filtered;
     }
 
     /** Merges the child at {@code position} with a sibling if the child is sparse and both fit into one node. */
-    private Branch<K, V> mended(int position) {
+    private Branch<K, V> mergeChildIfSparse(int position) {
         if (!child(position).isSparse()) {
             return this;
         }
         for (int left : new int[] {position - 1, position}) {
             if (left >= 0 && left + 1 < children.length) {
-                Node<K, V> joined = child(left).joinedWith(child(left + 1));
-                if (joined != null) {
-                    return removing(left + 1).replacing(left, joined);
+                Node<K, V> merged = child(left).tryMerge(child(left + 1));
+                if (merged != null) {
+                    return removeChild(left + 1).replaceChild(left, merged);
                 }
             }
         }
@@ -135,11 +135,11 @@ final class Branch<K, V> extends Node<K, V> {
      * Returns a copy of this branch with the child at {@code position} replaced. The new child must have the same keys
      * as the old child.
      */
-    Branch<K, V> withValues(int position, Node<K, V> child) {
+    Branch<K, V> withChildValues(int position, Node<K, V> child) {
         return new Branch<>(firstKeys, ArrayEdits.replace(children, position, child), size);
     }
 
-    private Branch<K, V> replacing(int position, Node<K, V> child) {
+    private Branch<K, V> replaceChild(int position, Node<K, V> child) {
         Object firstKey = Objects.requireNonNull(child.firstKey());
         Object[] newKeys =
                 firstKeys[position] == firstKey ? firstKeys : ArrayEdits.replace(firstKeys, position, firstKey);
@@ -149,24 +149,24 @@ final class Branch<K, V> extends Node<K, V> {
                 size - child(position).size() + child.size());
     }
 
-    private Branch<K, V> removing(int position) {
+    private Branch<K, V> removeChild(int position) {
         return new Branch<>(
                 ArrayEdits.remove(firstKeys, position),
                 ArrayEdits.remove(children, position),
                 size - child(position).size());
     }
 
-    private Grown<K, V> inserting(int position, Node<K, V> child) {
+    private InsertResult<K, V> insertChild(int position, Node<K, V> child) {
         Object[] keys = ArrayEdits.insert(firstKeys, position, Objects.requireNonNull(child.firstKey()));
         Object[] nodes = ArrayEdits.insert(children, position, child);
         if (nodes.length <= CHILDREN_MAX) {
-            return Grown.one(new Branch<>(keys, nodes, size + child.size()));
+            return InsertResult.of(new Branch<>(keys, nodes, size + child.size()));
         }
         // As in a leaf, splitting at the end keeps nodes full when keys are inserted in ascending order.
-        int cut = position == nodes.length - 1 ? nodes.length - 1 : nodes.length / 2;
-        return Grown.two(
-                counted(Arrays.copyOfRange(keys, 0, cut), Arrays.copyOfRange(nodes, 0, cut)),
-                counted(Arrays.copyOfRange(keys, cut, keys.length), Arrays.copyOfRange(nodes, cut, nodes.length)));
+        int splitIndex = position == nodes.length - 1 ? nodes.length - 1 : nodes.length / 2;
+        return InsertResult.ofSplit(
+                fromArrays(Arrays.copyOfRange(keys, 0, splitIndex), Arrays.copyOfRange(nodes, 0, splitIndex)),
+                fromArrays(Arrays.copyOfRange(keys, splitIndex, keys.length), Arrays.copyOfRange(nodes, splitIndex, nodes.length)));
     }
 
     /**
@@ -174,7 +174,7 @@ final class Branch<K, V> extends Node<K, V> {
      * such child.
      */
     @SuppressWarnings("unchecked") // only keys of type K are ever stored
-    int childFor(K key, Comparator<? super K> order) {
+    int findChildIndex(K key, Comparator<? super K> order) {
         int low = 1;
         int high = firstKeys.length - 1;
         while (low <= high) {

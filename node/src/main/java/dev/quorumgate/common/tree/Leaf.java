@@ -23,7 +23,7 @@ public final class Leaf<K, V> extends Node<K, V> {
     private final Object[] values;
 
     /** Cached values that readers have computed from this leaf. Written only while synchronized on the leaf. */
-    private volatile List<Object> derived = List.of();
+    private volatile List<Object> cache = List.of();
 
     Leaf(Object[] keys, Object[] values) {
         this.keys = keys;
@@ -57,27 +57,27 @@ public final class Leaf<K, V> extends Node<K, V> {
      * <p>A leaf caches one value per type, so {@code compute} must depend only on the leaf. Concurrent callers wait for
      * a single computation, because duplicate computations would multiply memory usage.
      */
-    public <T> T derived(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {
-        T known = known(type);
-        if (known != null) {
-            return known;
+    public <T> T computeIfAbsent(Class<T> type, Function<? super Leaf<K, V>, ? extends T> compute) {
+        T cached = findCached(type);
+        if (cached != null) {
+            return cached;
         }
         synchronized (this) {
-            T value = known(type);
+            T value = findCached(type);
             if (value == null) {
                 value = compute.apply(this);
-                List<Object> more = new ArrayList<>(derived);
-                more.add(value);
-                derived = List.copyOf(more);
+                List<Object> updated = new ArrayList<>(cache);
+                updated.add(value);
+                cache = List.copyOf(updated);
             }
             return value;
         }
     }
 
-    private <T> @Nullable T known(Class<T> type) {
-        for (Object each : derived) {
-            if (type.isInstance(each)) {
-                return type.cast(each);
+    private <T> @Nullable T findCached(Class<T> type) {
+        for (Object value : cache) {
+            if (type.isInstance(value)) {
+                return type.cast(value);
             }
         }
         return null;
@@ -92,25 +92,25 @@ public final class Leaf<K, V> extends Node<K, V> {
         return new Leaf<>(keys, ArrayEdits.replace(values, position, value));
     }
 
-    Grown<K, V> inserting(int position, K key, V value) {
+    InsertResult<K, V> insert(int position, K key, V value) {
         if (keys.length < SIZE_MAX) {
-            return Grown.one(
+            return InsertResult.of(
                     new Leaf<>(ArrayEdits.insert(keys, position, key), ArrayEdits.insert(values, position, value)));
         }
         if (position == keys.length) {
             // Keeps leaves full when keys are inserted in ascending order, as when the store is loaded.
-            return Grown.two(this, Leaf.of(key, value));
+            return InsertResult.ofSplit(this, Leaf.of(key, value));
         }
         int middle = keys.length / 2;
         Leaf<K, V> left = slice(0, middle);
         Leaf<K, V> right = slice(middle, keys.length);
         return position <= middle
-                ? Grown.two(left.inserting(position, key, value).left(), right)
-                : Grown.two(left, right.inserting(position - middle, key, value).left());
+                ? InsertResult.ofSplit(left.insert(position, key, value).left(), right)
+                : InsertResult.ofSplit(left, right.insert(position - middle, key, value).left());
     }
 
     @Nullable
-    Leaf<K, V> removing(int position) {
+    Leaf<K, V> remove(int position) {
         return keys.length == 1
                 ? null
                 : new Leaf<>(ArrayEdits.remove(keys, position), ArrayEdits.remove(values, position));
@@ -123,7 +123,7 @@ public final class Leaf<K, V> extends Node<K, V> {
 
     @Override
     @Nullable
-    Node<K, V> joinedWith(Node<K, V> next) {
+    Node<K, V> tryMerge(Node<K, V> next) {
         Leaf<K, V> other = (Leaf<K, V>) next;
         if (keys.length + other.keys.length > SIZE_MAX * 3 / 4) {
             return null;
@@ -136,17 +136,17 @@ public final class Leaf<K, V> extends Node<K, V> {
     Node<K, V> filter(Predicate<? super K> isKept) {
         Object[] keptKeys = new Object[keys.length];
         Object[] keptValues = new Object[keys.length];
-        int kept = 0;
+        int keptCount = 0;
         for (int i = 0; i < keys.length; i++) {
             if (isKept.test(key(i))) {
-                keptKeys[kept] = keys[i];
-                keptValues[kept++] = values[i];
+                keptKeys[keptCount] = keys[i];
+                keptValues[keptCount++] = values[i];
             }
         }
-        if (kept == keys.length) {
+        if (keptCount == keys.length) {
             return this;
         }
-        return kept == 0 ? null : new Leaf<>(Arrays.copyOf(keptKeys, kept), Arrays.copyOf(keptValues, kept));
+        return keptCount == 0 ? null : new Leaf<>(Arrays.copyOf(keptKeys, keptCount), Arrays.copyOf(keptValues, keptCount));
     }
 
     private Leaf<K, V> slice(int from, int to) {
@@ -157,8 +157,8 @@ public final class Leaf<K, V> extends Node<K, V> {
      * Returns the position of {@code key} at or after a start position, or -1 if not found. Compares by identity,
      * because dereferencing a key would cause a cache miss.
      */
-    int positionOfInstance(K key, int first) {
-        for (int position = first; position < keys.length; position++) {
+    int indexOfIdentical(K key, int fromIndex) {
+        for (int position = fromIndex; position < keys.length; position++) {
             if (keys[position] == key) {
                 return position;
             }
@@ -167,7 +167,7 @@ public final class Leaf<K, V> extends Node<K, V> {
     }
 
     /** Returns the position of {@code key}, or {@code -1 - insertionPoint} if the key is absent. */
-    int position(K key, Comparator<? super K> order) {
+    int binarySearch(K key, Comparator<? super K> order) {
         int low = 0;
         int high = keys.length - 1;
         while (low <= high) {
@@ -188,8 +188,8 @@ public final class Leaf<K, V> extends Node<K, V> {
      * Returns the position of the least key greater than or equal to {@code key}, or the leaf size if there is no such
      * key.
      */
-    public int ceiling(K key, Comparator<? super K> order) {
-        int position = position(key, order);
+    public int ceilingIndex(K key, Comparator<? super K> order) {
+        int position = binarySearch(key, order);
         return position < 0 ? -1 - position : position;
     }
 }

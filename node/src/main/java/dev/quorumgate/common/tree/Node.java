@@ -20,7 +20,7 @@ abstract sealed class Node<K, V> permits Leaf, Branch {
      * Returns this node merged with its right sibling, which must have the same type, or null if the result would be
      * too large.
      */
-    abstract @Nullable Node<K, V> joinedWith(Node<K, V> next);
+    abstract @Nullable Node<K, V> tryMerge(Node<K, V> next);
 
     /**
      * Returns a subtree with only the entries whose keys match the predicate. Returns this node if all keys match, and
@@ -29,13 +29,13 @@ abstract sealed class Node<K, V> permits Leaf, Branch {
     abstract @Nullable Node<K, V> filter(Predicate<? super K> isKept);
 
     /** The result of inserting into a subtree: one node, or two nodes if the subtree was split. */
-    record Grown<K, V>(Node<K, V> left, @Nullable Node<K, V> right) {
-        static <K, V> Grown<K, V> one(Node<K, V> node) {
-            return new Grown<>(node, null);
+    record InsertResult<K, V>(Node<K, V> left, @Nullable Node<K, V> right) {
+        static <K, V> InsertResult<K, V> of(Node<K, V> node) {
+            return new InsertResult<>(node, null);
         }
 
-        static <K, V> Grown<K, V> two(Node<K, V> left, Node<K, V> right) {
-            return new Grown<>(left, right);
+        static <K, V> InsertResult<K, V> ofSplit(Node<K, V> left, Node<K, V> right) {
+            return new InsertResult<>(left, right);
         }
     }
 }

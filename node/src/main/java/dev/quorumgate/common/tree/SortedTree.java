@@ -41,11 +41,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
                     keys.subList(from, to).toArray(), values.subList(from, to).toArray()));
         }
         while (level.size() > 1) {
-            List<Node<K, V>> above = new ArrayList<>();
+            List<Node<K, V>> parents = new ArrayList<>();
             for (int from = 0; from < level.size(); from += Branch.CHILDREN_MAX) {
-                above.add(Branch.of(level.subList(from, Math.min(level.size(), from + Branch.CHILDREN_MAX))));
+                parents.add(Branch.of(level.subList(from, Math.min(level.size(), from + Branch.CHILDREN_MAX))));
             }
-            level = above;
+            level = parents;
         }
         return new SortedTree<>(order, level.isEmpty() ? null : level.get(0));
     }
@@ -59,11 +59,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     }
 
     public @Nullable V get(K key) {
-        return slot(key).value();
+        return findPath(key).value();
     }
 
     /** Returns the path to {@code key}, or to its insertion point if the key is absent. */
-    public TreePath<K, V> slot(K key) {
+    public TreePath<K, V> findPath(K key) {
         return TreePath.search(order, root, key);
     }
 
@@ -75,21 +75,21 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     /** Returns the least key greater than or equal to {@code from}, or null if there is no such key. */
     public @Nullable K ceilingKey(K from) {
         Node<K, V> node = root;
-        K above = null; // the first key after the current subtree
+        K successor = null; // the first key after the current subtree
         while (node instanceof Branch<K, V> branch) {
-            int taken = branch.childFor(from, order);
-            if (taken + 1 < branch.childCount()) {
-                above = branch.child(taken + 1).firstKey();
+            int childIndex = branch.findChildIndex(from, order);
+            if (childIndex + 1 < branch.childCount()) {
+                successor = branch.child(childIndex + 1).firstKey();
             }
-            node = branch.child(taken);
+            node = branch.child(childIndex);
         }
         if (node instanceof Leaf<K, V> leaf) {
-            int position = leaf.ceiling(from, order);
+            int position = leaf.ceilingIndex(from, order);
             if (position < leaf.size()) {
                 return leaf.key(position);
             }
         }
-        return above;
+        return successor;
     }
 
     /** Returns the greatest key strictly less than {@code limit}, or null if there is no such key. */
@@ -99,25 +99,25 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
             return null;
         }
         while (node instanceof Branch<K, V> branch) {
-            int taken = branch.childFor(limit, order);
-            node = branch.child(order.compare(branch.child(taken).firstKey(), limit) < 0 ? taken : taken - 1);
+            int childIndex = branch.findChildIndex(limit, order);
+            node = branch.child(order.compare(branch.child(childIndex).firstKey(), limit) < 0 ? childIndex : childIndex - 1);
         }
         Leaf<K, V> leaf = (Leaf<K, V>) node;
-        int position = leaf.position(limit, order);
+        int position = leaf.binarySearch(limit, order);
         return leaf.key((position < 0 ? -1 - position : position) - 1);
     }
 
     /** Returns a copy of this tree that maps {@code key} to {@code value}, replacing any previous value. */
     public SortedTree<K, V> with(K key, V value) {
-        return slot(key).with(value);
+        return findPath(key).withValue(value);
     }
 
     /**
      * Returns the path to {@code key}, first trying the position of {@code hint} and the next position. The hint may
      * come from any tree, and a wrong hint only costs time.
      */
-    public TreePath<K, V> slotNear(K key, @Nullable TreePath<K, ?> hint) {
-        return hint == null ? slot(key) : TreePath.near(hint, order, root, key);
+    public TreePath<K, V> findPathNear(K key, @Nullable TreePath<K, ?> hint) {
+        return hint == null ? findPath(key) : TreePath.searchNear(hint, order, root, key);
     }
 
     /**
@@ -131,11 +131,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         Leaf<K, V> leaf = null;
         int position = -1;
         for (int i = 0; i < keys.size(); i++) {
-            position = leaf == null ? -1 : leaf.positionOfInstance(keys.key(i), position + 1);
+            position = leaf == null ? -1 : leaf.indexOfIdentical(keys.key(i), position + 1);
             if (position < 0) {
-                TreePath<K, V> slot = slot(keys.key(i));
-                leaf = slot.leaf();
-                position = slot.position();
+                TreePath<K, V> path = findPath(keys.key(i));
+                leaf = path.leaf();
+                position = path.position();
             }
             if (leaf == null || position < 0) {
                 throw new NoSuchElementException("the tree does not hold " + keys.key(i));
@@ -147,8 +147,8 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
 
     /** Returns a copy of this tree without {@code key}, or this tree if the key is absent. */
     public SortedTree<K, V> without(K key) {
-        TreePath<K, V> slot = slot(key);
-        return slot.value() == null ? this : slot.without();
+        TreePath<K, V> path = findPath(key);
+        return path.value() == null ? this : path.withoutKey();
     }
 
     /**
@@ -171,12 +171,12 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     /** Visits the entries in ascending key order, starting at {@code first}, until {@code visitor} returns false. */
     public void visitFrom(K first, BiPredicate<? super K, ? super V> visitor) {
         LeafIterator<K, V> leaves = new LeafIterator<>(root, first, order);
-        boolean goesOn = true;
-        while (goesOn && leaves.hasNext()) {
+        boolean shouldContinue = true;
+        while (shouldContinue && leaves.hasNext()) {
             Leaf<K, V> leaf = leaves.next();
             // Only the first leaf can have lower keys.
-            for (int position = 0; goesOn && position < leaf.size(); position++) {
-                goesOn = order.compare(leaf.key(position), first) < 0
+            for (int position = 0; shouldContinue && position < leaf.size(); position++) {
+                shouldContinue = order.compare(leaf.key(position), first) < 0
                         || visitor.test(leaf.key(position), leaf.value(position));
             }
         }
@@ -186,27 +186,27 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
      * Returns a mutable list of values in key order, starting at {@code first} and stopping before the first key that
      * fails the predicate.
      */
-    public List<V> valuesFrom(K first, Predicate<? super K> isWanted) {
+    public List<V> valuesFrom(K first, Predicate<? super K> isInRange) {
         List<V> values = new ArrayList<>();
-        visitFrom(first, (key, value) -> isWanted.test(key) && values.add(value));
+        visitFrom(first, (key, value) -> isInRange.test(key) && values.add(value));
         return values;
     }
 
     /** Receives the entries that differ between two versions of a tree. */
     @FunctionalInterface
-    public interface Differing<K, V> {
+    public interface DiffVisitor<K, V> {
         /**
          * Handles an added, removed or changed entry. {@code before} is null for an added key, and {@code after} is
          * null for a removed key.
          */
-        void differs(K key, @Nullable V before, @Nullable V after);
+        void onDifference(K key, @Nullable V before, @Nullable V after);
     }
 
     /**
      * Visits each entry that differs between {@code before} and this tree, in ascending key order. Values are compared
      * by identity. If this tree was derived from {@code before}, the running time depends on the number of changes.
      */
-    public void visitDifferences(SortedTree<K, V> before, Differing<? super K, ? super V> visitor) {
+    public void visitDifferences(SortedTree<K, V> before, DiffVisitor<? super K, ? super V> visitor) {
         new TreeDiff<>(order, before.root, root, visitor).visit();
     }
 
@@ -223,11 +223,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
 
     private static final class LeafIterator<K, V> implements Iterator<Leaf<K, V>> {
         /** The stack of unvisited subtrees, with the next subtree on top. */
-        private final Deque<Node<K, V>> ahead = new ArrayDeque<>();
+        private final Deque<Node<K, V>> pending = new ArrayDeque<>();
 
         LeafIterator(@Nullable Node<K, V> root) {
             if (root != null) {
-                ahead.push(root);
+                pending.push(root);
             }
         }
 
@@ -235,31 +235,31 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         LeafIterator(@Nullable Node<K, V> root, K first, Comparator<? super K> order) {
             Node<K, V> node = root;
             while (node instanceof Branch<K, V> branch) {
-                int taken = branch.childFor(first, order);
-                for (int position = branch.childCount() - 1; position > taken; position--) {
-                    ahead.push(branch.child(position));
+                int childIndex = branch.findChildIndex(first, order);
+                for (int position = branch.childCount() - 1; position > childIndex; position--) {
+                    pending.push(branch.child(position));
                 }
-                node = branch.child(taken);
+                node = branch.child(childIndex);
             }
             if (node != null) {
-                ahead.push(node);
+                pending.push(node);
             }
         }
 
         @Override
         public boolean hasNext() {
-            return !ahead.isEmpty();
+            return !pending.isEmpty();
         }
 
         @Override
         public Leaf<K, V> next() {
-            Node<K, V> node = ahead.poll();
+            Node<K, V> node = pending.poll();
             if (node == null) {
                 throw new NoSuchElementException();
             }
             while (node instanceof Branch<K, V> branch) {
                 for (int position = branch.childCount() - 1; position > 0; position--) {
-                    ahead.push(branch.child(position));
+                    pending.push(branch.child(position));
                 }
                 node = branch.child(0);
             }

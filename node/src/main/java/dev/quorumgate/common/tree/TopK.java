@@ -10,27 +10,27 @@ import java.util.PriorityQueue;
  */
 public final class TopK<T> {
     private final Comparator<T> order;
-    private final int most;
+    private final int limit;
 
     /** A max-heap of the retained elements, so that the head is the next element to evict. */
-    private final PriorityQueue<T> kept;
+    private final PriorityQueue<T> heap;
 
-    public TopK(Comparator<T> order, int most) {
+    public TopK(Comparator<T> order, int limit) {
         this.order = order;
-        this.most = most;
-        this.kept = new PriorityQueue<>(order.reversed());
+        this.limit = limit;
+        this.heap = new PriorityQueue<>(order.reversed());
     }
 
     public void offer(T element) {
-        if (kept.size() < most) {
-            kept.add(element);
-        } else if (!kept.isEmpty() && order.compare(element, kept.element()) < 0) {
-            kept.remove();
-            kept.add(element);
+        if (heap.size() < limit) {
+            heap.add(element);
+        } else if (!heap.isEmpty() && order.compare(element, heap.element()) < 0) {
+            heap.remove();
+            heap.add(element);
         }
     }
 
-    public List<T> sorted() {
-        return kept.stream().sorted(order).toList();
+    public List<T> toSortedList() {
+        return heap.stream().sorted(order).toList();
     }
 }

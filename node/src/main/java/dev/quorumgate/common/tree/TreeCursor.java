@@ -26,20 +26,20 @@ public final class TreeCursor<K, V> {
                 return leaf.value(i);
             }
         }
-        TreePath<K, V> slot = tree.slot(key);
-        if (slot.value() != null) {
-            leaf = slot.leaf();
-            position = slot.position();
+        TreePath<K, V> path = tree.findPath(key);
+        if (path.value() != null) {
+            leaf = path.leaf();
+            position = path.position();
         }
-        return slot.value();
+        return path.value();
     }
 
     /**
      * Returns the list element that corresponds to the cursor's current entry.
      *
-     * @param list maps a leaf to a list with one element per leaf entry
+     * @param listForLeaf maps a leaf to a list with one element per leaf entry
      */
-    public <T> T in(Function<Leaf<K, V>, List<T>> list) {
-        return list.apply(Objects.requireNonNull(leaf)).get(position);
+    public <T> T elementAtCursor(Function<Leaf<K, V>, List<T>> listForLeaf) {
+        return listForLeaf.apply(Objects.requireNonNull(leaf)).get(position);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeDiff<K, V> {
     private final Comparator<? super K> order;
-    private final SortedTree.Differing<? super K, ? super V> visitor;
+    private final SortedTree.DiffVisitor<? super K, ? super V> visitor;
     private final TreeWalker<K, V> before;
     private final TreeWalker<K, V> after;
 
@@ -17,7 +17,7 @@ final class TreeDiff<K, V> {
             Comparator<? super K> order,
             @Nullable Node<K, V> before,
             @Nullable Node<K, V> after,
-            SortedTree.Differing<? super K, ? super V> visitor) {
+            SortedTree.DiffVisitor<? super K, ? super V> visitor) {
         this.order = order;
         this.visitor = visitor;
         this.before = new TreeWalker<>(before);
@@ -26,47 +26,47 @@ final class TreeDiff<K, V> {
 
     void visit() {
         while (true) {
-            Node<K, V> old = before.node();
-            Node<K, V> now = after.node();
-            if (old == null && now == null) {
+            Node<K, V> oldNode = before.currentNode();
+            Node<K, V> newNode = after.currentNode();
+            if (oldNode == null && newNode == null) {
                 return;
             }
-            if (old != null && now != null && before.isAtSamePlaceAs(after)) {
-                before.skip();
-                after.skip();
-            } else if (old == null) {
-                added();
-            } else if (now == null) {
-                removed();
+            if (oldNode != null && newNode != null && before.isAtSamePosition(after)) {
+                before.skipSubtree();
+                after.skipSubtree();
+            } else if (oldNode == null) {
+                visitAdded();
+            } else if (newNode == null) {
+                visitRemoved();
             } else {
-                compare(old, now);
+                compare(oldNode, newNode);
             }
         }
     }
 
-    private void compare(Node<K, V> old, Node<K, V> now) {
+    private void compare(Node<K, V> oldNode, Node<K, V> newNode) {
         // Versions share nearly all key instances, and dereferencing a key causes a cache miss.
         int comparison = before.key() == after.key() ? 0 : order.compare(before.key(), after.key());
         if (comparison < 0) {
-            removed();
+            visitRemoved();
         } else if (comparison > 0) {
-            added();
+            visitAdded();
         } else {
-            same(old, now);
+            visitCommonKey(oldNode, newNode);
         }
     }
 
-    private void removed() {
-        if (!before.enter()) {
-            visitor.differs(before.key(), before.value(), null);
-            before.next();
+    private void visitRemoved() {
+        if (!before.descend()) {
+            visitor.onDifference(before.key(), before.value(), null);
+            before.advance();
         }
     }
 
-    private void added() {
-        if (!after.enter()) {
-            visitor.differs(after.key(), null, after.value());
-            after.next();
+    private void visitAdded() {
+        if (!after.descend()) {
+            visitor.onDifference(after.key(), null, after.value());
+            after.advance();
         }
     }
 
@@ -74,14 +74,14 @@ final class TreeDiff<K, V> {
      * Advances the comparison of two subtrees that start with the same key. Descends into the larger subtree first,
      * because it may contain the smaller subtree.
      */
-    private void same(Node<K, V> old, Node<K, V> now) {
-        boolean entered = old.size() >= now.size() ? before.enter() || after.enter() : after.enter() || before.enter();
-        if (!entered) {
+    private void visitCommonKey(Node<K, V> oldNode, Node<K, V> newNode) {
+        boolean descended = oldNode.size() >= newNode.size() ? before.descend() || after.descend() : after.descend() || before.descend();
+        if (!descended) {
             if (before.value() != after.value()) {
-                visitor.differs(before.key(), before.value(), after.value());
+                visitor.onDifference(before.key(), before.value(), after.value());
             }
-            before.next();
-            after.next();
+            before.advance();
+            after.advance();
         }
     }
 }

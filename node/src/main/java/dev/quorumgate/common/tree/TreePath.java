@@ -14,54 +14,54 @@ public final class TreePath<K, V> {
     private final K key;
 
     /** The index of the selected child in each branch, from the root down. Shared between paths, and never modified. */
-    private final int[] taken;
+    private final int[] childIndexes;
 
     private final @Nullable Leaf<K, V> leaf;
-    /** The position in the leaf, as returned by {@link Leaf#position}. */
+    /** The position in the leaf, as returned by {@link Leaf#binarySearch}. */
     private final int position;
 
     private TreePath(
             Comparator<? super K> order,
             @Nullable Node<K, V> root,
             K key,
-            int[] taken,
+            int[] childIndexes,
             @Nullable Leaf<K, V> leaf,
             int position) {
         this.order = order;
         this.root = root;
         this.key = key;
-        this.taken = taken;
+        this.childIndexes = childIndexes;
         this.leaf = leaf;
         this.position = position;
     }
 
     /** Searches for the key from the root. */
     static <K, V> TreePath<K, V> search(Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
-        int[] taken = {};
+        int[] childIndexes = {};
         Node<K, V> node = root;
         for (int level = 0; node instanceof Branch<K, V> branch; level++) {
-            taken = Arrays.copyOf(taken, level + 1);
-            taken[level] = branch.childFor(key, order);
-            node = branch.child(taken[level]);
+            childIndexes = Arrays.copyOf(childIndexes, level + 1);
+            childIndexes[level] = branch.findChildIndex(key, order);
+            node = branch.child(childIndexes[level]);
         }
         Leaf<K, V> leaf = (Leaf<K, V>) node;
-        return new TreePath<>(order, root, key, taken, leaf, leaf == null ? -1 : leaf.position(key, order));
+        return new TreePath<>(order, root, key, childIndexes, leaf, leaf == null ? -1 : leaf.binarySearch(key, order));
     }
 
     /**
      * Returns the path to {@code key}. Tries the position of {@code hint} and the next position before searching from
      * the root.
      */
-    static <K, V> TreePath<K, V> near(
+    static <K, V> TreePath<K, V> searchNear(
             TreePath<K, ?> hint, Comparator<? super K> order, @Nullable Node<K, V> root, K key) {
         Node<K, V> node = root;
-        for (int child : hint.taken) {
+        for (int child : hint.childIndexes) {
             node = node instanceof Branch<K, V> branch && child < branch.childCount() ? branch.child(child) : null;
         }
         if (node instanceof Leaf<K, V> leaf && hint.position >= 0) {
-            for (int at = hint.position; at <= hint.position + 1 && at < leaf.size(); at++) {
-                if (key.equals(leaf.key(at))) {
-                    return new TreePath<>(order, root, key, hint.taken, leaf, at);
+            for (int index = hint.position; index <= hint.position + 1 && index < leaf.size(); index++) {
+                if (key.equals(leaf.key(index))) {
+                    return new TreePath<>(order, root, key, hint.childIndexes, leaf, index);
                 }
             }
         }
@@ -84,45 +84,45 @@ public final class TreePath<K, V> {
     }
 
     /** Returns a copy of the tree that maps this path's key to {@code value}. */
-    public SortedTree<K, V> with(V value) {
+    public SortedTree<K, V> withValue(V value) {
         if (root == null) {
             return new SortedTree<>(order, Leaf.of(key, value));
         }
         if (position >= 0) {
-            return new SortedTree<>(order, replaced(root, 0, value));
+            return new SortedTree<>(order, replaceValue(root, 0, value));
         }
-        Node.Grown<K, V> grown = inserted(root, 0, value);
-        Node<K, V> right = grown.right();
-        return new SortedTree<>(order, right == null ? grown.left() : Branch.of(grown.left(), right));
+        Node.InsertResult<K, V> insertion = insertEntry(root, 0, value);
+        Node<K, V> right = insertion.right();
+        return new SortedTree<>(order, right == null ? insertion.left() : Branch.of(insertion.left(), right));
     }
 
     /** Returns a copy of the tree without this path's key, which must be present. */
-    SortedTree<K, V> without() {
+    SortedTree<K, V> withoutKey() {
         if (root == null || position < 0) {
             throw new IllegalStateException("the tree does not hold " + key);
         }
-        Node<K, V> reduced = removed(root, 0);
+        Node<K, V> reduced = removeEntry(root, 0);
         while (reduced instanceof Branch<K, V> branch && branch.childCount() == 1) {
             reduced = branch.child(0);
         }
         return new SortedTree<>(order, reduced);
     }
 
-    private Node<K, V> replaced(Node<K, V> node, int level, V value) {
+    private Node<K, V> replaceValue(Node<K, V> node, int level, V value) {
         return node instanceof Branch<K, V> branch
-                ? branch.withValues(taken[level], replaced(branch.child(taken[level]), level + 1, value))
+                ? branch.withChildValues(childIndexes[level], replaceValue(branch.child(childIndexes[level]), level + 1, value))
                 : ((Leaf<K, V>) node).withValue(position, value);
     }
 
-    private Node.Grown<K, V> inserted(Node<K, V> node, int level, V value) {
+    private Node.InsertResult<K, V> insertEntry(Node<K, V> node, int level, V value) {
         return node instanceof Branch<K, V> branch
-                ? branch.withChild(taken[level], inserted(branch.child(taken[level]), level + 1, value))
-                : ((Leaf<K, V>) node).inserting(-position - 1, key, value);
+                ? branch.withGrownChild(childIndexes[level], insertEntry(branch.child(childIndexes[level]), level + 1, value))
+                : ((Leaf<K, V>) node).insert(-position - 1, key, value);
     }
 
-    private @Nullable Node<K, V> removed(Node<K, V> node, int level) {
+    private @Nullable Node<K, V> removeEntry(Node<K, V> node, int level) {
         return node instanceof Branch<K, V> branch
-                ? branch.withReducedChild(taken[level], removed(branch.child(taken[level]), level + 1))
-                : ((Leaf<K, V>) node).removing(position);
+                ? branch.withReducedChild(childIndexes[level], removeEntry(branch.child(childIndexes[level]), level + 1))
+                : ((Leaf<K, V>) node).remove(position);
     }
 }

@@ -11,67 +11,67 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeWalker<K, V> {
     /** The stack of remaining subtrees, with the current subtree on top. */
-    private final Deque<Node<K, V>> ahead = new ArrayDeque<>();
+    private final Deque<Node<K, V>> pending = new ArrayDeque<>();
 
     /** The position in the current leaf, or 0 if the current node is a branch. */
     private int position;
 
     TreeWalker(@Nullable Node<K, V> root) {
         if (root != null) {
-            ahead.push(root);
+            pending.push(root);
         }
     }
 
     /** Returns the current subtree, or null at the end of the tree. */
     @Nullable
-    Node<K, V> node() {
-        return ahead.peek();
+    Node<K, V> currentNode() {
+        return pending.peek();
     }
 
     /**
      * Returns whether both walkers are at the same position in the same node instance, so that the rest of the subtree
      * is identical.
      */
-    boolean isAtSamePlaceAs(TreeWalker<K, V> other) {
-        return ahead.peek() == other.ahead.peek() && position == other.position;
+    boolean isAtSamePosition(TreeWalker<K, V> other) {
+        return pending.peek() == other.pending.peek() && position == other.position;
     }
 
     K key() {
-        Node<K, V> node = top();
+        Node<K, V> node = requireCurrentNode();
         return node instanceof Leaf<K, V> leaf ? leaf.key(position) : node.firstKey();
     }
 
     /** Returns the value of the current entry. The current node must be a leaf. */
     V value() {
-        return ((Leaf<K, V>) top()).value(position);
+        return ((Leaf<K, V>) requireCurrentNode()).value(position);
     }
 
     /** Moves to the first child of the current branch. Returns false without moving if the current node is a leaf. */
-    boolean enter() {
-        if (!(top() instanceof Branch<K, V> branch)) {
+    boolean descend() {
+        if (!(requireCurrentNode() instanceof Branch<K, V> branch)) {
             return false;
         }
-        ahead.pop();
+        pending.pop();
         for (int child = branch.childCount() - 1; child >= 0; child--) {
-            ahead.push(branch.child(child));
+            pending.push(branch.child(child));
         }
         return true;
     }
 
     /** Moves to the next entry. The current node must be a leaf. */
-    void next() {
+    void advance() {
         position++;
-        if (position == top().size()) {
-            skip();
+        if (position == requireCurrentNode().size()) {
+            skipSubtree();
         }
     }
 
-    void skip() {
-        ahead.pop();
+    void skipSubtree() {
+        pending.pop();
         position = 0;
     }
 
-    private Node<K, V> top() {
-        return Objects.requireNonNull(ahead.peek());
+    private Node<K, V> requireCurrentNode() {
+        return Objects.requireNonNull(pending.peek());
     }
 }

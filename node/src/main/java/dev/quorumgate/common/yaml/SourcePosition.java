@@ -12,7 +12,7 @@ public record SourcePosition(Path file, int line, int column) implements Compara
         return new SourcePosition(file, mark.getLine() + 1, mark.getColumn() + 1);
     }
 
-    public static SourcePosition beginOf(Path file) {
+    public static SourcePosition startOf(Path file) {
         return new SourcePosition(file, 1, 1);
     }
 

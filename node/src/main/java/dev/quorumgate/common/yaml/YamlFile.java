@@ -29,8 +29,8 @@ public final class YamlFile {
      * Parses a YAML document and returns its root mapping. Returns empty for an empty document. Records an error and
      * returns empty if the document is malformed or is not a mapping.
      */
-    public static Optional<YamlMapping> root(
-            String text, Path file, String exampleKey, ValidationErrors<SourcePosition> problems) {
+    public static Optional<YamlMapping> parseRoot(
+            String text, Path file, String exampleKey, ValidationErrors<SourcePosition> errors) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
         try {
@@ -39,22 +39,22 @@ public final class YamlFile {
                 return Optional.empty();
             }
             if (node instanceof MappingNode mapping) {
-                return Optional.of(new YamlMapping(file, mapping, problems));
+                return Optional.of(new YamlMapping(file, mapping, errors));
             }
-            problems.add(
+            errors.add(
                     SourcePosition.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
         } catch (MarkedYAMLException e) {
-            problems.add(
+            errors.add(
                     e.getProblemMark() == null
-                            ? SourcePosition.beginOf(file)
+                            ? SourcePosition.startOf(file)
                             : SourcePosition.of(file, e.getProblemMark()),
-                    "this is not valid YAML: " + reason(e));
+                    "this is not valid YAML: " + describeError(e));
         } catch (ReaderException e) {
-            problems.add(
-                    placeOf(text, e.getPosition(), file),
+            errors.add(
+                    toSourcePosition(text, e.getPosition(), file),
                     "this is not valid YAML: the character U+%04X is not allowed".formatted(e.getCodePoint()));
         } catch (YAMLException e) {
-            problems.add(SourcePosition.beginOf(file), "this is not valid YAML: it is too large or nested too deeply");
+            errors.add(SourcePosition.startOf(file), "this is not valid YAML: it is too large or nested too deeply");
         }
         return Optional.empty();
     }
@@ -63,7 +63,7 @@ public final class YamlFile {
      * Returns a human-readable message for a YAML syntax error. The parser quotes at most one character or an alias
      * name. Alias names are omitted, because an unquoted secret can look like an alias.
      */
-    private static String reason(MarkedYAMLException e) {
+    private static String describeError(MarkedYAMLException e) {
         String problem = String.valueOf(e.getProblem());
         if (problem.equals("but found another document")) {
             return "expected one document, and '---' starts a second one";
@@ -79,9 +79,9 @@ public final class YamlFile {
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // may quote one character
     }
 
-    private static SourcePosition placeOf(String text, int position, Path file) {
-        String before = text.substring(0, Math.min(text.length(), position));
-        int line = (int) before.chars().filter(each -> each == '\n').count();
-        return new SourcePosition(file, line + 1, before.length() - before.lastIndexOf('\n'));
+    private static SourcePosition toSourcePosition(String text, int offset, Path file) {
+        String prefix = text.substring(0, Math.min(text.length(), offset));
+        int line = (int) prefix.chars().filter(each -> each == '\n').count();
+        return new SourcePosition(file, line + 1, prefix.length() - prefix.lastIndexOf('\n'));
     }
 }

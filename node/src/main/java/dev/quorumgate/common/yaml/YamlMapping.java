@@ -25,112 +25,112 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 public final class YamlMapping {
     private final Path file;
-    private final ValidationErrors<SourcePosition> problems;
-    private final SourcePosition place;
+    private final ValidationErrors<SourcePosition> errors;
+    private final SourcePosition position;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private final Set<String> known = new TreeSet<>();
+    private final Set<String> knownKeys = new TreeSet<>();
 
-    private record Entry(SourcePosition key, Node value) {}
+    private record Entry(SourcePosition keyPosition, Node value) {}
 
     /** An unparsed YAML scalar, with its key and source position. */
-    public record Text(String key, String value, SourcePosition place, ValidationErrors<SourcePosition> problems) {
-        public void refuse(String problem) {
-            problems.add(place, key + ": " + problem);
+    public record Scalar(String key, String value, SourcePosition position, ValidationErrors<SourcePosition> errors) {
+        public void reject(String message) {
+            errors.add(position, key + ": " + message);
         }
 
         /** Parses this scalar, and records a validation error if {@code parser} returns empty. */
-        public <T> Optional<T> parsed(Function<String, Optional<T>> parser, String expected) {
+        public <T> Optional<T> parse(Function<String, Optional<T>> parser, String expected) {
             Optional<T> parsed = parser.apply(value);
             if (parsed.isEmpty()) {
-                refuse("expected " + expected + ", got " + YamlValueFormatter.shown(value));
+                reject("expected " + expected + ", got " + YamlValueFormatter.quoteOrRedact(value));
             }
             return parsed;
         }
 
         /** Returns whether this scalar is one of the allowed values, and records a validation error otherwise. */
-        public boolean isOneOf(Collection<String> words) {
-            if (!words.contains(value)) {
-                refuse(YamlValueFormatter.shown(value) + " is not known; " + YamlValueFormatter.guess(value, words)
-                        + " Expected one of " + words);
+        public boolean checkOneOf(Collection<String> allowedValues) {
+            if (!allowedValues.contains(value)) {
+                reject(YamlValueFormatter.quoteOrRedact(value) + " is not known; " + YamlValueFormatter.suggestSpelling(value, allowedValues)
+                        + " Expected one of " + allowedValues);
                 return false;
             }
             return true;
         }
     }
 
-    YamlMapping(Path file, MappingNode node, ValidationErrors<SourcePosition> problems) {
+    YamlMapping(Path file, MappingNode node, ValidationErrors<SourcePosition> errors) {
         this.file = file;
-        this.problems = problems;
-        this.place = placeOf(node);
+        this.errors = errors;
+        this.position = positionOf(node);
         for (NodeTuple tuple : node.getValue()) {
-            SourcePosition at = placeOf(tuple.getKeyNode());
+            SourcePosition keyPosition = positionOf(tuple.getKeyNode());
             if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-                problems.add(at, "a key must be a word");
+                errors.add(keyPosition, "a key must be a word");
                 continue;
             }
-            Entry before = entries.putIfAbsent(key.getValue(), new Entry(at, tuple.getValueNode()));
-            if (before != null) {
-                problems.add(
-                        at,
-                        YamlValueFormatter.shown(key.getValue()) + " is a duplicate of line "
-                                + before.key().line() + "; merge the two, or remove one");
+            Entry previous = entries.putIfAbsent(key.getValue(), new Entry(keyPosition, tuple.getValueNode()));
+            if (previous != null) {
+                errors.add(
+                        keyPosition,
+                        YamlValueFormatter.quoteOrRedact(key.getValue()) + " is a duplicate of line "
+                                + previous.keyPosition().line() + "; merge the two, or remove one");
             }
         }
     }
 
-    public SourcePosition place() {
-        return place;
+    public SourcePosition position() {
+        return position;
     }
 
     /** Returns the source position of {@code key}, or of this mapping if the key is missing. */
-    public SourcePosition placeOf(String key) {
-        return Optional.ofNullable(entries.get(key)).map(Entry::key).orElse(place);
+    public SourcePosition positionOf(String key) {
+        return Optional.ofNullable(entries.get(key)).map(Entry::keyPosition).orElse(position);
     }
 
     public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    public Optional<YamlMapping> section(String key) {
-        return value(key, MappingNode.class, "a mapping of keys to values")
-                .map(node -> new YamlMapping(file, node, problems));
+    public Optional<YamlMapping> readMapping(String key) {
+        return readNode(key, MappingNode.class, "a mapping of keys to values")
+                .map(node -> new YamlMapping(file, node, errors));
     }
 
     /** Reads the value of {@code key} as a list of mappings. */
-    public List<YamlMapping> sections(String key) {
-        return value(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
+    public List<YamlMapping> readMappings(String key) {
+        return readNode(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
-                .filter(node -> is(node instanceof MappingNode, key, node, "a mapping in each entry"))
-                .map(node -> new YamlMapping(file, (MappingNode) node, problems))
+                .filter(node -> checkType(node instanceof MappingNode, key, node, "a mapping in each entry"))
+                .map(node -> new YamlMapping(file, (MappingNode) node, errors))
                 .toList();
     }
 
-    public boolean has(String key) {
+    public boolean hasKey(String key) {
         return entries.containsKey(key);
     }
 
     public boolean hasMapping(String key) {
-        return value(key).filter(MappingNode.class::isInstance).isPresent();
+        return readNode(key).filter(MappingNode.class::isInstance).isPresent();
     }
 
     public boolean hasList(String key) {
-        return value(key).filter(SequenceNode.class::isInstance).isPresent();
+        return readNode(key).filter(SequenceNode.class::isInstance).isPresent();
     }
 
     /**
      * Records an error for each key that is not in {@code keys} or has no value. Returns true if all keys are valid.
      */
-    public boolean allowOnly(List<String> keys) {
+    public boolean validateKeys(List<String> keys) {
         boolean isValid = true;
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             String key = entry.getKey();
             if (!keys.contains(key)) {
-                problems.add(
-                        entry.getValue().key, YamlValueFormatter.shown(key) + " is unknown; expected one of " + keys);
+                errors.add(
+                        entry.getValue().keyPosition, YamlValueFormatter.quoteOrRedact(key) + " is unknown; expected one of " + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
-                refuse(key, "the value is missing");
+                reject(key, "the value is missing");
                 isValid = false;
             }
         }
@@ -140,79 +140,79 @@ public final class YamlMapping {
     /**
      * Reads the value of {@code key} as a non-empty string. Other scalars, such as numbers, are returned as written.
      */
-    public Optional<Text> text(String key) {
-        return value(key).flatMap(node -> text(key, node)).filter(text -> !text.value.isEmpty());
+    public Optional<Scalar> readScalar(String key) {
+        return readNode(key).flatMap(node -> toScalar(key, node)).filter(scalar -> !scalar.value.isEmpty());
     }
 
-    public boolean bool(String key, boolean otherwise) {
-        return value(key)
-                .filter(node -> is(node.getTag().equals(Tag.BOOL), key, node, "true or false"))
-                .flatMap(node -> text(key, node))
-                .map(text -> Set.of("true", "yes", "on").contains(text.value.toLowerCase(Locale.ROOT)))
-                .orElse(otherwise);
+    public boolean readBoolean(String key, boolean defaultValue) {
+        return readNode(key)
+                .filter(node -> checkType(node.getTag().equals(Tag.BOOL), key, node, "true or false"))
+                .flatMap(node -> toScalar(key, node))
+                .map(scalar -> Set.of("true", "yes", "on").contains(scalar.value.toLowerCase(Locale.ROOT)))
+                .orElse(defaultValue);
     }
 
-    public List<Text> list(String key) {
-        return value(key, SequenceNode.class, "a list, each value after '- '").stream()
+    public List<Scalar> readScalarList(String key) {
+        return readNode(key, SequenceNode.class, "a list, each value after '- '").stream()
                 .flatMap(list -> list.getValue().stream())
-                .flatMap(node -> text(key, node).stream())
+                .flatMap(node -> toScalar(key, node).stream())
                 .toList();
     }
 
     /** Reads all entries of this mapping as scalars, indexed by key. */
-    public Map<String, Text> texts() {
-        Map<String, Text> texts = new LinkedHashMap<>();
-        known.addAll(entries.keySet());
-        entries.forEach((key, entry) -> text("the value of each key", entry.value())
-                .ifPresent(text -> texts.put(key, new Text(key, text.value, text.place, problems))));
-        return texts;
+    public Map<String, Scalar> readScalarMap() {
+        Map<String, Scalar> scalars = new LinkedHashMap<>();
+        knownKeys.addAll(entries.keySet());
+        entries.forEach((key, entry) -> toScalar("the value of each key", entry.value())
+                .ifPresent(scalar -> scalars.put(key, new Scalar(key, scalar.value, scalar.position, errors))));
+        return scalars;
     }
 
     /** Records a validation error at {@code key}, for a value that is well-formed but conflicts with other settings. */
-    public void refuse(String key, String problem) {
-        problems.add(placeOf(key), key + ": " + problem);
+    public void reject(String key, String message) {
+        errors.add(positionOf(key), key + ": " + message);
     }
 
     /** Records an error for each key that has not been read. Must be called after reading all known keys. */
-    public void refuseOthers() {
+    public void rejectUnknownKeys() {
         entries.forEach((key, entry) -> {
-            if (!known.contains(key)) {
-                problems.add(
-                        entry.key(),
-                        YamlValueFormatter.shown(key) + " is unknown; " + YamlValueFormatter.guess(key, known));
+            if (!knownKeys.contains(key)) {
+                errors.add(
+                        entry.keyPosition(),
+                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; " + YamlValueFormatter.suggestSpelling(key, knownKeys));
             }
         });
     }
 
-    private SourcePosition placeOf(Node node) {
+    private SourcePosition positionOf(Node node) {
         return SourcePosition.of(file, node.getStartMark());
     }
 
     /** Marks {@code key} as known and returns its value, or empty if the value is missing or null. */
-    private Optional<Node> value(String key) {
-        known.add(key);
+    private Optional<Node> readNode(String key) {
+        knownKeys.add(key);
         return Optional.ofNullable(entries.get(key))
                 .map(Entry::value)
                 .filter(node -> !node.getTag().equals(Tag.NULL));
     }
 
-    private <T extends Node> Optional<T> value(String key, Class<T> type, String expected) {
-        return value(key)
-                .filter(node -> is(type.isInstance(node), key, node, expected))
+    private <T extends Node> Optional<T> readNode(String key, Class<T> type, String expected) {
+        return readNode(key)
+                .filter(node -> checkType(type.isInstance(node), key, node, expected))
                 .map(type::cast);
     }
 
-    private Optional<Text> text(String key, Node node) {
+    private Optional<Scalar> toScalar(String key, Node node) {
         return Optional.of(node)
-                .filter(any -> is(any instanceof ScalarNode && !any.getTag().equals(Tag.NULL), key, any, "a string"))
-                .map(scalar -> new Text(key, ((ScalarNode) scalar).getValue(), placeOf(scalar), problems));
+                .filter(candidate -> checkType(candidate instanceof ScalarNode && !candidate.getTag().equals(Tag.NULL), key, candidate, "a string"))
+                .map(scalar -> new Scalar(key, ((ScalarNode) scalar).getValue(), positionOf(scalar), errors));
     }
 
     /** Records a type error unless the value has the expected type. Returns true if the type is correct. */
-    private boolean is(boolean asExpected, String key, Node value, String expected) {
-        if (!asExpected) {
-            problems.add(placeOf(value), key + ": expected " + expected);
+    private boolean checkType(boolean hasExpectedType, String key, Node value, String expected) {
+        if (!hasExpectedType) {
+            errors.add(positionOf(value), key + ": expected " + expected);
         }
-        return asExpected;
+        return hasExpectedType;
     }
 }

@@ -9,7 +9,7 @@ import org.slf4j.event.Level;
  * fields.
  */
 public final class AuditLog {
-    static final String BEGUN = "begun";
+    static final String STARTED = "begun";
     public static final String DONE = "done";
     public static final String DENIED = "denied";
     public static final String UNKNOWN = "unknown";

@@ -10,114 +10,114 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Maps each command to its audit log action, or to empty if the command is not audited. */
-enum CommandActions implements Command.Cases<Optional<Action>> {
+enum CommandActions implements Command.Visitor<Optional<Action>> {
     INSTANCE;
 
-    private static final int NAMED_MAX = 3;
+    private static final int LISTED_ITEMS_MAX = 3;
 
     @Override
-    public Optional<Action> push(Command.Push push) {
+    public Optional<Action> visitPush(Command.Push push) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> pushGroups(Command.PushGroups pushes) {
+    public Optional<Action> visitPushGroups(Command.PushGroups pushes) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> recordFailure(Command.RecordFailure failure) {
+    public Optional<Action> visitRecordFailure(Command.RecordFailure failure) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> noteRefusal(Command.NoteRefusal refusal) {
+    public Optional<Action> visitRecordRefusal(Command.RecordRefusal refusal) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> ping(Command.Ping ping) {
+    public Optional<Action> visitPing(Command.Ping ping) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> export(Command.Export export) {
+    public Optional<Action> visitExport(Command.Export export) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> delete(Command.Delete delete) {
-        return action("delete", List.of(delete.key()));
+    public Optional<Action> visitDelete(Command.Delete delete) {
+        return buildAction("delete", List.of(delete.key()));
     }
 
     @Override
-    public Optional<Action> deleteMatching(Command.DeleteMatching delete) {
+    public Optional<Action> visitDeleteMatching(Command.DeleteMatching delete) {
         return Optional.of(new Action("delete", "matching " + delete.selector()));
     }
 
     @Override
-    public Optional<Action> deleteGroups(Command.DeleteGroups delete) {
+    public Optional<Action> visitDeleteGroups(Command.DeleteGroups delete) {
         return switch (delete.purpose()) {
-            case DELETE -> action("delete", delete.keys());
-            case RETIRE -> action("retire", delete.keys());
+            case DELETE -> buildAction("delete", delete.keys());
+            case RETIRE -> buildAction("retire", delete.keys());
             case FORGET -> Optional.empty();
         };
     }
 
     @Override
-    public Optional<Action> wipe(Command.Wipe wipe) {
+    public Optional<Action> visitWipe(Command.Wipe wipe) {
         return Optional.of(new Action("wipe", "all groups"));
     }
 
     @Override
-    public Optional<Action> restore(Command.Restore restore) {
-        return action("restore", restore.keys());
+    public Optional<Action> visitRestore(Command.Restore restore) {
+        return buildAction("restore", restore.keys());
     }
 
     @Override
-    public Optional<Action> changeSeries(Command.ChangeSeries change) {
+    public Optional<Action> visitChangeSeries(Command.ChangeSeries change) {
         List<String> names =
                 change.series().stream().map(MetricFamily::name).distinct().toList();
         String action = change.action().name().toLowerCase(Locale.ROOT) + "-series";
-        return Optional.of(new Action(action, named(names) + " in " + change.key()));
+        return Optional.of(new Action(action, formatTruncatedList(names) + " in " + change.key()));
     }
 
     @Override
-    public Optional<Action> restoreSeries(Command.RestoreSeries restore) {
-        return Optional.of(new Action("restore-series", "deletion " + restore.deletion() + " in " + restore.key()));
+    public Optional<Action> visitRestoreSeries(Command.RestoreSeries restore) {
+        return Optional.of(new Action("restore-series", "deletion " + restore.deletionId() + " in " + restore.key()));
     }
 
     @Override
-    public Optional<Action> keyedPush(Command.KeyedPush keyed) {
+    public Optional<Action> visitKeyedPush(Command.KeyedPush keyed) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> setRules(Command.SetRules change) {
+    public Optional<Action> visitSetRules(Command.SetRules change) {
         return Optional.of(new Action("rules", change.rules().text()));
     }
 
     @Override
-    public Optional<Action> expire(Command.Expire expire) {
-        return action("expire", expire.keys());
+    public Optional<Action> visitExpire(Command.Expire expire) {
+        return buildAction("expire", expire.keys());
     }
 
     @Override
-    public Optional<Action> resume(Command.Resume resume) {
+    public Optional<Action> visitResume(Command.Resume resume) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<Action> request(Command.Request request) {
-        return request.command().match(this);
+    public Optional<Action> visitRequest(Command.Request request) {
+        return request.command().accept(this);
     }
 
-    private static Optional<Action> action(String name, List<GroupingKey> keys) {
-        return keys.isEmpty() ? Optional.empty() : Optional.of(new Action(name, named(keys)));
+    private static Optional<Action> buildAction(String name, List<GroupingKey> keys) {
+        return keys.isEmpty() ? Optional.empty() : Optional.of(new Action(name, formatTruncatedList(keys)));
     }
 
-    private static String named(List<?> all) {
-        return all.stream().limit(NAMED_MAX).map(Object::toString).collect(Collectors.joining(" "))
-                + (all.size() > NAMED_MAX ? " and others" : "");
+    private static String formatTruncatedList(List<?> items) {
+        return items.stream().limit(LISTED_ITEMS_MAX).map(Object::toString).collect(Collectors.joining(" "))
+                + (items.size() > LISTED_ITEMS_MAX ? " and others" : "");
     }
 }

@@ -15,65 +15,65 @@ import java.util.concurrent.Executor;
  * grouping keys is therefore logged after each step. Any other multi-step command is logged when it starts and when it
  * completes. Each method returns a future that completes with the unchanged outcome after logging.
  *
- * @param writer the executor for log calls, which may block
+ * @param logExecutor the executor for log calls, which may block
  */
-public record CommandAudit(Actor actor, Command command, Executor writer) {
-    public CompletableFuture<Outcome> firstStep(Command step, CompletableFuture<Outcome> outcome) {
-        return isLoggedInParts() ? logResult(step, outcome) : logBeginning(outcome);
+public record CommandAudit(Actor actor, Command command, Executor logExecutor) {
+    public CompletableFuture<Outcome> recordFirstStep(Command step, CompletableFuture<Outcome> outcome) {
+        return isLoggedPerStep() ? logResult(step, outcome) : logStart(outcome);
     }
 
-    public CompletableFuture<Outcome> laterStep(Command step, CompletableFuture<Outcome> outcome) {
-        return isLoggedInParts() ? logResult(step, outcome) : outcome;
+    public CompletableFuture<Outcome> recordLaterStep(Command step, CompletableFuture<Outcome> outcome) {
+        return isLoggedPerStep() ? logResult(step, outcome) : outcome;
     }
 
-    public CompletableFuture<Outcome> allSteps(CompletableFuture<Outcome> outcome) {
-        return isLoggedInParts() ? outcome : logResult(command, outcome);
+    public CompletableFuture<Outcome> recordCompletion(CompletableFuture<Outcome> outcome) {
+        return isLoggedPerStep() ? outcome : logResult(command, outcome);
     }
 
-    private boolean isLoggedInParts() {
-        return command instanceof Command.ForKeys;
+    private boolean isLoggedPerStep() {
+        return command instanceof Command.ChunkedByKey;
     }
 
-    private CompletableFuture<Outcome> logBeginning(CompletableFuture<Outcome> outcome) {
-        return command.match(CommandActions.INSTANCE)
+    private CompletableFuture<Outcome> logStart(CompletableFuture<Outcome> outcome) {
+        return command.accept(CommandActions.INSTANCE)
                 .map(action -> outcome.whenCompleteAsync(
-                        (known, failure) -> {
-                            if (known instanceof Outcome.Unfinished) {
-                                AuditLog.write(actor, action, AuditLog.BEGUN, 0);
+                        (result, failure) -> {
+                            if (result instanceof Outcome.Unfinished) {
+                                AuditLog.write(actor, action, AuditLog.STARTED, 0);
                             }
                         },
-                        writer))
+                        logExecutor))
                 .orElse(outcome);
     }
 
-    private CompletableFuture<Outcome> logResult(Command part, CompletableFuture<Outcome> outcome) {
-        return part.match(CommandActions.INSTANCE)
+    private CompletableFuture<Outcome> logResult(Command step, CompletableFuture<Outcome> outcome) {
+        return step.accept(CommandActions.INSTANCE)
                 .map(action -> outcome.whenCompleteAsync(
-                        (known, failure) -> {
+                        (result, failure) -> {
                             if (failure == null) {
-                                completed(action, part, Outcome.Unfinished.effectOf(known));
-                            } else if (Futures.cause(failure) instanceof OutcomeUnknownException) {
+                                logOutcome(action, step, Outcome.Unfinished.outcomeSoFar(result));
+                            } else if (Futures.unwrap(failure) instanceof OutcomeUnknownException) {
                                 AuditLog.write(actor, action, AuditLog.UNKNOWN, 0);
                             }
                         },
-                        writer))
+                        logExecutor))
                 .orElse(outcome);
     }
 
-    private void completed(Action action, Command part, Outcome outcome) {
-        if (Outcome.Rejected.isDenial(outcome)) {
+    private void logOutcome(Action action, Command step, Outcome outcome) {
+        if (Outcome.Rejected.isPermissionDenied(outcome)) {
             AuditLog.write(actor, action, AuditLog.DENIED, 0);
-        } else if (part instanceof Command.SetRules change && !(outcome instanceof Outcome.Outdated)) {
+        } else if (step instanceof Command.SetRules change && !(outcome instanceof Outcome.RulesOutdated)) {
             AuditLog.write(
                     actor, action, AuditLog.DONE, change.rules().selectors().count());
         } else if (outcome instanceof Outcome.Restored restored) {
             AuditLog.write(actor, action, AuditLog.DONE, restored.groups());
         } else if (outcome instanceof Outcome.SeriesChanged changed && changed.series() > 0) {
             AuditLog.write(actor, action, AuditLog.DONE, changed.series());
-        } else if (outcome instanceof Outcome.Stopped stopped) {
-            AuditLog.write(actor, action, AuditLog.DONE, stopped.soFar().series());
+        } else if (outcome instanceof Outcome.PartiallyApplied stopped) {
+            AuditLog.write(actor, action, AuditLog.DONE, stopped.partialOutcome().series());
         } else if (outcome instanceof Outcome.Accepted accepted
-                && (accepted.deletedGroups() > 0 || part instanceof Command.Wipe)) {
+                && (accepted.deletedGroups() > 0 || step instanceof Command.Wipe)) {
             AuditLog.write(actor, action, AuditLog.DONE, accepted.deletedGroups());
         }
     }

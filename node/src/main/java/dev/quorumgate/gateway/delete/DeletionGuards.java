@@ -17,44 +17,44 @@ import java.util.OptionalLong;
 
 /** Rejects deletions that are unauthorized or probably unintended. A failed check throws {@link RequestException}. */
 final class DeletionGuards {
-    private final boolean adminApi;
+    private final boolean adminApiEnabled;
 
-    DeletionGuards(boolean adminApi) {
-        this.adminApi = adminApi;
+    DeletionGuards(boolean adminApiEnabled) {
+        this.adminApiEnabled = adminApiEnabled;
     }
 
     /**
      * Returns the state view filtered to the groups that the client may delete and restore. Rejects a client that has
      * no delete permission.
      */
-    static StateView deletable(Client client, StateView view, String action) {
+    static StateView filterDeletable(Client client, StateView view, String action) {
         Permissions permissions = client.permissions(view);
-        refuseAndAudit(
+        auditAndRejectIfDenied(
                 client,
-                permissions.denialForAny(Permission.DELETE),
+                permissions.checkForAnyGroup(Permission.DELETE),
                 action,
                 client.request().query());
-        return view.permitted(permissions, Permission.DELETE);
+        return view.filterByPermission(permissions, Permission.DELETE);
     }
 
     /**
      * Writes an audit log line and rejects the request if {@code denial} is present. The denial is audited here because
      * an unauthorized request never reaches the Raft log.
      */
-    static void refuseAndAudit(Client client, Optional<String> denial, String action, String detail) {
+    static void auditAndRejectIfDenied(Client client, Optional<String> denial, String action, String detail) {
         if (denial.isPresent()) {
             AuditLog.write(client.actor(), new AuditLog.Action(action, detail), AuditLog.DENIED, 0);
         }
-        AccessControl.refuse(denial);
+        AccessControl.rejectIfDenied(denial);
     }
 
     /**
      * Rejects a selector that matches groups of any job unless the client set {@code all=true}, to prevent deleting
      * everything by accident.
      */
-    static void requireNarrow(GroupDeletion request) {
-        if (selectsAnyJob(request) && !request.meansAnyJob()) {
-            throw RequestException.invalid(
+    static void requireNarrowSelector(GroupDeletion request) {
+        if (selectsAnyJob(request) && !request.allowsAnyJob()) {
+            throw RequestException.invalidParameter(
                     SelectorParser.PARAMETER,
                     "the matchers " + request.search().selector() + " select groups of any job; add a matcher "
                             + "that excludes most groups, such as match=job=\"x\", or set all=true");
@@ -66,22 +66,22 @@ final class DeletionGuards {
      * {@code --web.enable-admin-api}, and a text search requires an expected count.
      */
     void requireConfirmed(Client client, GroupDeletion request) {
-        if (selectsAnyJob(request) && !mayDeleteAll(client)) {
+        if (selectsAnyJob(request) && !canDeleteAll(client)) {
             throw new RequestException(
                             RefusalReason.FORBIDDEN,
                             "the matchers " + request.search().selector() + " select groups of any job, and deleting "
                                     + "them needs a node with --web.enable-admin-api; dry_run=true is allowed")
-                    .with("parameter", GroupDeletion.ALL);
+                    .withDetail("parameter", GroupDeletion.ALL);
         }
-        if (request.hasWords() && request.expectedCount().isEmpty()) {
-            throw RequestException.invalid(
+        if (request.isTextSearch() && request.expectedCount().isEmpty()) {
+            throw RequestException.invalidParameter(
                     GroupDeletion.EXPECTED_COUNT,
                     "a word search can match more groups than intended, so set expected_count; dry_run=true shows the count");
         }
     }
 
-    void refuseWipeBySearch(Client client, StateView deletable, SearchQuery search, List<Group> found) {
-        if (!mayDeleteAll(client) && search.amountsToWipe(found, deletable)) {
+    void rejectWipeBySearch(Client client, StateView deletable, SearchQuery search, List<Group> matches) {
+        if (!canDeleteAll(client) && search.requiresWipePermission(matches, deletable)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
                     "the search finds all groups, and deleting them needs a node with --web.enable-admin-api");
@@ -92,43 +92,43 @@ final class DeletionGuards {
      * Prevents {@code expected_count} from revealing groups that the client may delete but not scrape. A wrong or zero
      * count deletes nothing and is not audited, so both get the same error, which omits the actual count.
      */
-    static void requireSight(Client client, StateView deletable, GroupDeletion request) {
+    static void preventCountDisclosure(Client client, StateView deletable, GroupDeletion request) {
         OptionalLong expected = request.expectedCount();
-        if (expected.isEmpty() || !hidesAny(client.permissions(deletable), deletable)) {
+        if (expected.isEmpty() || !hasUnreadableGroups(client.permissions(deletable), deletable)) {
             return;
         }
-        if (expected.getAsLong() == 0 || request.find(deletable).size() != expected.getAsLong()) {
+        if (expected.getAsLong() == 0 || request.findMatchingGroups(deletable).size() != expected.getAsLong()) {
             throw new RequestException(
                     RefusalReason.UNEXPECTED_COUNT,
                     "the expected count is 0, or a different number of groups matches; nothing was deleted");
         }
     }
 
-    static void requireCount(OptionalLong expected, long matching, String noun) {
-        if (expected.orElse(matching) != matching) {
-            throw unexpectedCount(matching, noun);
+    static void requireExpectedCount(OptionalLong expected, long actualCount, String itemType) {
+        if (expected.orElse(actualCount) != actualCount) {
+            throw countMismatchError(actualCount, itemType);
         }
     }
 
-    static RequestException unexpectedCount(long matching, String noun) {
+    static RequestException countMismatchError(long actualCount, String itemType) {
         return new RequestException(
                         RefusalReason.UNEXPECTED_COUNT,
-                        matching + " " + noun + " match, which is not the expected count; nothing was deleted")
-                .with("matching", matching);
+                        actualCount + " " + itemType + " match, which is not the expected count; nothing was deleted")
+                .withDetail("matching", actualCount);
     }
 
-    private boolean mayDeleteAll(Client client) {
-        return adminApi || client.isOperator();
+    private boolean canDeleteAll(Client client) {
+        return adminApiEnabled || client.isOperator();
     }
 
     private static boolean selectsAnyJob(GroupDeletion request) {
-        return !request.hasWords() && request.search().selector().choosesAnyJob();
+        return !request.isTextSearch() && request.search().selector().matchesAnyJob();
     }
 
-    static boolean hidesAny(Permissions permissions, StateView view) {
-        return !permissions.mayAll(Permission.SCRAPE)
+    static boolean hasUnreadableGroups(Permissions permissions, StateView view) {
+        return !permissions.isAllowedForAll(Permission.SCRAPE)
                 && view.byKey()
-                                .filter(key -> !permissions.may(Permission.SCRAPE, key))
+                                .filter(key -> !permissions.isAllowed(Permission.SCRAPE, key))
                                 .size()
                         > 0;
     }

@@ -11,7 +11,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -42,7 +42,7 @@ public final class DeletionService {
     private static final String DELETE_SERIES = "delete-series";
 
     private final CommandAppender appender;
-    private final PushRules rules;
+    private final PushPolicy rules;
     private final DeletionGuards guards;
     private final LongSupplier trashBytesMax;
 
@@ -57,13 +57,13 @@ public final class DeletionService {
      * Creates the service.
      *
      * @param rules the push settings used to validate restored groups
-     * @param adminApi true if clients other than operators may delete all groups through a search
+     * @param adminApiEnabled true if clients other than operators may delete all groups through a search
      * @param trashBytesMax supplies the trash capacity that would apply if this node were the leader
      */
-    public DeletionService(CommandAppender appender, PushRules rules, boolean adminApi, LongSupplier trashBytesMax) {
+    public DeletionService(CommandAppender appender, PushPolicy rules, boolean adminApiEnabled, LongSupplier trashBytesMax) {
         this.appender = appender;
         this.rules = rules;
-        this.guards = new DeletionGuards(adminApi);
+        this.guards = new DeletionGuards(adminApiEnabled);
         this.trashBytesMax = trashBytesMax;
     }
 
@@ -74,16 +74,16 @@ public final class DeletionService {
 
     /**
      * Deletes one group. Because an empty label value can mean an absent label, tries each
-     * {@linkplain GroupingKey#readings variant} of the key until a group is found.
+     * {@linkplain GroupingKey#lookupCandidates variant} of the key until a group is found.
      */
     public CompletableFuture<Outcome.Accepted> deleteGroup(Client client, GroupingKey key) {
-        return deleteFirst(client, key.readings().iterator());
+        return deleteFirstExisting(client, key.lookupCandidates().iterator());
     }
 
-    private CompletableFuture<Outcome.Accepted> deleteFirst(Client client, Iterator<GroupingKey> readings) {
-        return delete(client, new Command.Delete(readings.next()))
-                .thenCompose(outcome -> Hint.isGiven(Hint.NoSuchGroup.class, outcome) && readings.hasNext()
-                        ? deleteFirst(client, readings)
+    private CompletableFuture<Outcome.Accepted> deleteFirstExisting(Client client, Iterator<GroupingKey> candidateKeys) {
+        return delete(client, new Command.Delete(candidateKeys.next()))
+                .thenCompose(outcome -> Hint.isPresentIn(Hint.NoSuchGroup.class, outcome) && candidateKeys.hasNext()
+                        ? deleteFirstExisting(client, candidateKeys)
                         : CompletableFuture.completedFuture(outcome));
     }
 
@@ -95,44 +95,44 @@ public final class DeletionService {
      * Runs the deletion checks that need no state view, so that a caller can reject a request before waiting for a
      * quorum.
      */
-    public void check(Client client, GroupDeletion request, boolean isDryRun) {
-        DeletionGuards.requireNarrow(request);
+    public void validateRequest(Client client, GroupDeletion request, boolean isDryRun) {
+        DeletionGuards.requireNarrowSelector(request);
         if (!isDryRun) {
             guards.requireConfirmed(client, request);
         }
     }
 
-    public Preview previewGroups(Client client, StateView view, GroupDeletion request) {
-        check(client, request, /* isDryRun= */ true);
+    public Preview previewGroupDeletion(Client client, StateView view, GroupDeletion request) {
+        validateRequest(client, request, /* isDryRun= */ true);
         Permissions permissions = client.permissions(view);
-        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
-        StateView visible = AccessControl.permitted(permissions, deletable, Permission.SCRAPE);
+        StateView deletable = AccessControl.filterByPermission(permissions, view, Permission.DELETE);
+        StateView visible = AccessControl.filterByPermission(permissions, deletable, Permission.SCRAPE);
         boolean isPartial = visible.byKey().size() < deletable.byKey().size();
         return new Preview(findGroups(visible, request), isPartial);
     }
 
     public CompletableFuture<Outcome.Accepted> deleteGroups(Client client, StateView view, GroupDeletion request) {
-        check(client, request, /* isDryRun= */ false);
-        StateView deletable = DeletionGuards.deletable(client, view, "delete");
-        DeletionGuards.requireSight(client, deletable, request);
-        List<Group> found = findGroups(deletable, request);
-        guards.refuseWipeBySearch(client, deletable, request.search(), found);
-        return delete(client, request.command(view, found));
+        validateRequest(client, request, /* isDryRun= */ false);
+        StateView deletable = DeletionGuards.filterDeletable(client, view, "delete");
+        DeletionGuards.preventCountDisclosure(client, deletable, request);
+        List<Group> matches = findGroups(deletable, request);
+        guards.rejectWipeBySearch(client, deletable, request.search(), matches);
+        return delete(client, request.toCommand(view, matches));
     }
 
     private static List<Group> findGroups(StateView view, GroupDeletion request) {
-        List<Group> found = request.find(view);
-        DeletionGuards.requireCount(request.expectedCount(), found.size(), "groups");
-        return found;
+        List<Group> matches = request.findMatchingGroups(view);
+        DeletionGuards.requireExpectedCount(request.expectedCount(), matches.size(), "groups");
+        return matches;
     }
 
     private CompletableFuture<Outcome.Accepted> delete(Client client, Command command) {
         return appender.append(client, command).thenApply(outcome -> {
             if (outcome instanceof Outcome.UnexpectedCount unexpected) {
-                throw DeletionGuards.unexpectedCount(unexpected.matching(), "groups");
+                throw DeletionGuards.countMismatchError(unexpected.matchCount(), "groups");
             }
             if (outcome instanceof Outcome.Rejected rejected) {
-                throw RequestException.invalid(SelectorParser.PARAMETER, rejected.reason());
+                throw RequestException.invalidParameter(SelectorParser.PARAMETER, rejected.reason());
             }
             return (Outcome.Accepted) outcome;
         });
@@ -140,33 +140,33 @@ public final class DeletionService {
 
     public Retirement.Preview previewRetirement(Client client, StateView view, Retirement request) {
         Permissions permissions = client.permissions(view);
-        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
-        AccessControl.refuse(permissions.denialForAny(Permission.SCRAPE));
-        RetiredKeys found = new RetiredKeys(request, view, permissions);
-        List<GroupingKey> keys = found.visible();
+        StateView deletable = AccessControl.filterByPermission(permissions, view, Permission.DELETE);
+        AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
+        RetirementSelection selection = new RetirementSelection(request, view, permissions);
+        List<GroupingKey> keys = selection.visibleKeys();
         if (keys.isEmpty()) {
-            AccessControl.refuse(found.denial());
-            throw found.notFound();
+            AccessControl.rejectIfDenied(selection.findPermissionError());
+            throw selection.notFoundError();
         }
-        DeletionGuards.requireCount(request.expectedCount(), keys.size(), "groups");
-        return new Retirement.Preview(keys, DeletionGuards.hidesAny(permissions, deletable), found.warnings());
+        DeletionGuards.requireExpectedCount(request.expectedCount(), keys.size(), "groups");
+        return new Retirement.Preview(keys, DeletionGuards.hasUnreadableGroups(permissions, deletable), selection.collectWarnings());
     }
 
     /**
      * Moves all stored data of a job or check to the trash. The leader rejects the command until every member supports
      * it.
      *
-     * @param laterView reads the state view after the deletion, because the deletion ID is recorded only in the trash
+     * @param viewReader reads the state view after the deletion, because the deletion ID is recorded only in the trash
      */
-    public CompletableFuture<Retirement.Done> retire(
-            Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> laterView) {
+    public CompletableFuture<Retirement.Result> retire(
+            Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> viewReader) {
         Permissions permissions = client.permissions(view);
-        RetiredKeys found = new RetiredKeys(request, view, permissions);
-        List<GroupingKey> keys = found.deletable();
+        RetirementSelection selection = new RetirementSelection(request, view, permissions);
+        List<GroupingKey> keys = selection.deletableKeys();
         if (keys.isEmpty()) {
-            DeletionGuards.refuseAndAudit(
+            DeletionGuards.auditAndRejectIfDenied(
                     client,
-                    permissions.denialForAny(Permission.DELETE).or(found::denial),
+                    permissions.checkForAnyGroup(Permission.DELETE).or(selection::findPermissionError),
                     "retire",
                     client.request().query());
         }
@@ -175,18 +175,18 @@ public final class DeletionService {
             previewRetirement(client, view, request);
         }
         if (keys.isEmpty()) {
-            throw found.notFound();
+            throw selection.notFoundError();
         }
-        List<String> warnings = found.warnings();
+        List<String> warnings = selection.collectWarnings();
         long seenSequence = view.position().sequence();
-        return delete(client, Command.DeleteGroups.retiring(keys))
-                .thenCompose(deleted -> laterView
+        return delete(client, Command.DeleteGroups.forRetirement(keys))
+                .thenCompose(deleted -> viewReader
                         .get()
                         .handleAsync(
-                                (after, failure) -> new Retirement.Done(
+                                (updatedView, failure) -> new Retirement.Result(
                                         deleted.deletedGroups(),
-                                        Hint.NotRestorable.in(deleted),
-                                        failure == null ? deletionOf(keys, after, seenSequence) : OptionalLong.empty(),
+                                        Hint.NotRestorable.countIn(deleted),
+                                        failure == null ? findDeletionId(keys, updatedView, seenSequence) : OptionalLong.empty(),
                                         warnings),
                                 client.executor()));
     }
@@ -195,20 +195,20 @@ public final class DeletionService {
      * Counts the groups whose deletion would evict an earlier version from the trash, which keeps only one version per
      * group.
      */
-    public static long displacedBy(List<Group> groups, StateView view) {
+    public static long countTrashEvictions(List<Group> groups, StateView view) {
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
         return groups.stream()
                 .filter(Group::wasPushed)
                 .flatMap(group ->
                         Stream.ofNullable(view.history().trash().byKey().get(group.key())))
-                .filter(earlier -> earlier.group().wasPushed() && !earlier.isExpired(nowNanos))
+                .filter(trashed -> trashed.group().wasPushed() && !trashed.isExpired(nowNanos))
                 .count();
     }
 
     /**
      * Returns the ID of the first deletion after {@code seenSequence} that moved any of the given groups to the trash.
      */
-    public static OptionalLong deletionOf(List<GroupingKey> keys, StateView view, long seenSequence) {
+    public static OptionalLong findDeletionId(List<GroupingKey> keys, StateView view, long seenSequence) {
         return keys.stream()
                 .flatMap(key -> Stream.ofNullable(view.history().trash().byKey().get(key)))
                 .mapToLong(DeletedGroup::deletion)
@@ -216,63 +216,63 @@ public final class DeletionService {
                 .min();
     }
 
-    public SeriesQuery.Found previewSeries(
+    public SeriesQuery.Result previewSeriesDeletion(
             Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
         Permissions permissions = client.permissions(view);
-        StateView deletable = AccessControl.permitted(permissions, view, Permission.DELETE);
-        AccessControl.refuse(permissions.denial(Permission.DELETE, query.key()));
-        AccessControl.refuse(permissions.denial(Permission.SCRAPE, query.key()));
+        StateView deletable = AccessControl.filterByPermission(permissions, view, Permission.DELETE);
+        AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.DELETE, query.key()));
+        AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.SCRAPE, query.key()));
         return findSeries(deletable, query, expectedCount);
     }
 
     /** Estimates how many of the matched series would not fit in the trash if they were deleted. */
-    public long notRestorable(SeriesQuery.Found found) {
-        long excess = found.bytes() - trashBytesMax.getAsLong();
-        return excess > 0 ? (long) Math.ceil((double) found.count() * excess / found.bytes()) : 0;
+    public long estimateUnrestorableSeries(SeriesQuery.Result matches) {
+        long excessBytes = matches.bytes() - trashBytesMax.getAsLong();
+        return excessBytes > 0 ? (long) Math.ceil((double) matches.count() * excessBytes / matches.bytes()) : 0;
     }
 
     public CompletableFuture<Outcome.SeriesChanged> deleteSeries(
             Client client, StateView view, SeriesQuery query, OptionalLong expectedCount) {
         Permissions permissions = client.permissions(view);
-        StateView deletable = DeletionGuards.deletable(client, view, DELETE_SERIES);
-        DeletionGuards.refuseAndAudit(
-                client, permissions.denial(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
+        StateView deletable = DeletionGuards.filterDeletable(client, view, DELETE_SERIES);
+        DeletionGuards.auditAndRejectIfDenied(
+                client, permissions.checkForGroup(Permission.DELETE, query.key()), DELETE_SERIES, query.toString());
         if (expectedCount.isPresent()) { // a wrong count would reveal series without being audited
-            AccessControl.refuse(permissions.denial(Permission.SCRAPE, query.key()));
+            AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.SCRAPE, query.key()));
         }
-        SeriesQuery.Found found = findSeries(deletable, query, expectedCount);
-        if (found.count() == 0) {
+        SeriesQuery.Result matches = findSeries(deletable, query, expectedCount);
+        if (matches.count() == 0) {
             return CompletableFuture.completedFuture(new Outcome.SeriesChanged(0, 0, 0));
         }
-        return appender.append(client, found.deletion()).thenApply(outcome -> {
+        return appender.append(client, matches.deleteCommand()).thenApply(outcome -> {
             if (outcome instanceof Outcome.SeriesChanged deleted) {
                 return deleted;
             }
-            throw RequestException.of(Outcome.Rejected.in(outcome).orElseThrow());
+            throw RequestException.of(Outcome.Rejected.from(outcome).orElseThrow());
         });
     }
 
-    private static SeriesQuery.Found findSeries(StateView view, SeriesQuery query, OptionalLong expectedCount) {
+    private static SeriesQuery.Result findSeries(StateView view, SeriesQuery query, OptionalLong expectedCount) {
         try {
-            SeriesQuery.Found found = query.find(view).orElseThrow(() -> RequestException.noGroup(query.key()));
-            DeletionGuards.requireCount(expectedCount, found.count(), "series");
-            return found;
+            SeriesQuery.Result matches = query.find(view).orElseThrow(() -> RequestException.groupNotFound(query.key()));
+            DeletionGuards.requireExpectedCount(expectedCount, matches.count(), "series");
+            return matches;
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
     }
 
     /** Returns the restorable groups and series in the trash that match the query. */
-    public static TrashQuery.Found findInTrash(StateView view, TrashQuery query) {
+    public static TrashQuery.Result findInTrash(StateView view, TrashQuery query) {
         try {
             return query.find(view, Instant.now());
         } catch (SelectorTooExpensiveException e) {
-            throw RequestException.invalid(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
+            throw RequestException.invalidParameter(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
     public CompletableFuture<TrashRestore> restore(Client client, StateView view, TrashQuery query) {
-        TrashQuery.Found found = findInTrash(DeletionGuards.deletable(client, view, "restore"), query);
-        return TrashRestore.run(found, rules, command -> appender.append(client, command));
+        TrashQuery.Result matches = findInTrash(DeletionGuards.filterDeletable(client, view, "restore"), query);
+        return TrashRestore.run(matches, rules, command -> appender.append(client, command));
     }
 }

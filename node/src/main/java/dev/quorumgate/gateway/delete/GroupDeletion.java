@@ -15,13 +15,13 @@ import java.util.OptionalLong;
  * A request to delete the groups that match a search.
  *
  * @param expectedCount if present, the number of groups that must match for anything to be deleted
- * @param meansAnyJob true if the client has confirmed that the matchers may select groups of any job
+ * @param allowsAnyJob true if the client has confirmed that the matchers may select groups of any job
  */
-public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, boolean meansAnyJob) {
+public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, boolean allowsAnyJob) {
     public static final String EXPECTED_COUNT = "expected_count";
     public static final String ALL = "all";
 
-    boolean hasWords() {
+    boolean isTextSearch() {
         return !search.words().isEmpty();
     }
 
@@ -29,13 +29,13 @@ public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, bool
      * Returns the groups that match the search. A search with only label matchers gets the same work limit as in the
      * state machine.
      */
-    List<Group> find(StateView view) {
+    List<Group> findMatchingGroups(StateView view) {
         try {
-            return hasWords()
-                    ? search.groups(view)
-                    : Selection.forCommand(search.selector()).from(view.byKey());
+            return isTextSearch()
+                    ? search.findGroups(view)
+                    : Selection.forCommand(search.selector()).selectFrom(view.byKey());
         } catch (SelectorTooExpensiveException e) {
-            throw RequestException.invalid(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
+            throw RequestException.invalidParameter(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
@@ -43,9 +43,9 @@ public record GroupDeletion(SearchQuery search, OptionalLong expectedCount, bool
      * Builds the delete command. A text search is replicated as the list of matching keys, so that text search
      * semantics do not become part of the Raft log format.
      */
-    Command command(StateView view, List<Group> found) {
-        return hasWords()
-                ? new Command.DeleteGroups(found.stream().map(Group::key).toList())
-                : Command.DeleteMatching.seenAt(view.position().sequence(), search.selector(), expectedCount);
+    Command toCommand(StateView view, List<Group> matches) {
+        return isTextSearch()
+                ? new Command.DeleteGroups(matches.stream().map(Group::key).toList())
+                : Command.DeleteMatching.asOfSequence(view.position().sequence(), search.selector(), expectedCount);
     }
 }

@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 /**
  * A request to retire a job or one of its checks.
  *
- * @param check the check ID, which may omit the job label, or empty to retire the whole job
+ * @param checkId the check ID, which may omit the job label, or empty to retire the whole job
  * @param expectedCount if present, the number of groups that a dry run must find for anything to be retired
  */
-public record Retirement(String job, Optional<String> check, OptionalLong expectedCount) {
+public record Retirement(String job, Optional<String> checkId, OptionalLong expectedCount) {
     public static final String JOB = "job";
     public static final String CHECK = "check";
-    private static final int NAMED_MAX = 10;
+    private static final int LISTED_CHECKS_MAX = 10;
 
     /**
      * The result of a dry run: the groups that would be retired, including groups that are no longer stored. Lists only
@@ -38,14 +38,14 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
     /**
      * The result of retiring a job or check.
      *
-     * @param deletion the deletion ID for undoing the retirement, or empty if the trash holds none of the groups or
+     * @param deletionId the deletion ID for undoing the retirement, or empty if the trash holds none of the groups or
      *     could not be read
      */
-    public record Done(long groups, int notRestorable, OptionalLong deletion, List<String> warnings) {}
+    public record Result(long groups, int notRestorable, OptionalLong deletionId, List<String> warnings) {}
 
     public Retirement {
         if (job.isEmpty()) {
-            throw RequestException.invalid(JOB, "a job name is required");
+            throw RequestException.invalidParameter(JOB, "a job name is required");
         }
     }
 
@@ -54,48 +54,48 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
      * existing check IDs are tried first, because an ID that is truncated or has unusual label names does not work as a
      * selector.
      */
-    Optional<GroupingKey> address(JobEvaluator judge) {
-        return check.map(id -> {
-            List<GroupingKey> same = addresses(judge).stream()
+    Optional<GroupingKey> resolveCheckKey(JobEvaluator evaluator) {
+        return checkId.map(id -> {
+            List<GroupingKey> matches = listCheckKeys(evaluator).stream()
                     .filter(each -> Label.format(each.labels()).equals(id))
                     .toList();
-            return same.size() == 1 ? same.get(0) : parse(id);
+            return matches.size() == 1 ? matches.get(0) : parseCheckId(id);
         });
     }
 
-    private GroupingKey parse(String id) {
+    private GroupingKey parseCheckId(String id) {
         List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));
         try {
-            for (LabelMatcher matcher : SelectorParser.selector(List.of(id)).matchers()) {
+            for (LabelMatcher matcher : SelectorParser.parseGroupSelector(List.of(id)).matchers()) {
                 if (matcher.operator() != LabelMatcher.Operator.EQUAL) {
-                    throw invalidCheck("only the = operator is supported");
+                    throw invalidCheckIdError("only the = operator is supported");
                 }
                 if (!matcher.name().equals(GroupingKey.JOB)) {
                     labels.add(new Label(matcher.name(), matcher.value()));
                 } else if (!matcher.value().equals(job)) {
-                    throw invalidCheck("this check belongs to another job");
+                    throw invalidCheckIdError("this check belongs to another job");
                 }
             }
             return GroupingKey.of(labels);
         } catch (InvalidParameterException | IllegalArgumentException e) {
-            throw invalidCheck(String.valueOf(e.getMessage()));
+            throw invalidCheckIdError(String.valueOf(e.getMessage()));
         }
     }
 
-    private static RequestException invalidCheck(String why) {
-        return RequestException.invalid(CHECK, "expected a check ID, such as {instance=\"db-1\"}; " + why);
+    private static RequestException invalidCheckIdError(String reason) {
+        return RequestException.invalidParameter(CHECK, "expected a check ID, such as {instance=\"db-1\"}; " + reason);
     }
 
     /** Returns the error that explains why the request matches nothing to retire. */
-    RequestException notFound(JobEvaluator judge) {
-        List<GroupingKey> known = addresses(judge);
-        Optional<GroupingKey> address = address(judge);
+    RequestException notFoundError(JobEvaluator evaluator) {
+        List<GroupingKey> checkKeys = listCheckKeys(evaluator);
+        Optional<GroupingKey> checkKey = resolveCheckKey(evaluator);
         String subject =
-                address.map(key -> "check " + Label.format(key.labels())).orElse("job \"" + job + "\"");
-        if (known.isEmpty()) {
+                checkKey.map(key -> "check " + Label.format(key.labels())).orElse("job \"" + job + "\"");
+        if (checkKeys.isEmpty()) {
             return new RequestException(RefusalReason.NOT_FOUND, "there is no job \"" + job + "\"");
         }
-        if (address.map(known::contains).orElse(true)) {
+        if (checkKey.map(checkKeys::contains).orElse(true)) {
             return new RequestException(
                     RefusalReason.NOT_FOUND,
                     "there is nothing to retire, because only a rule expects the " + subject
@@ -104,16 +104,16 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
         return new RequestException(
                 RefusalReason.NOT_FOUND,
                 "there is no " + subject + "; the job has "
-                        + known.stream()
-                                .limit(NAMED_MAX)
+                        + checkKeys.stream()
+                                .limit(LISTED_CHECKS_MAX)
                                 .map(key -> Label.format(key.labels()))
                                 .collect(Collectors.joining(", "))
-                        + (known.size() > NAMED_MAX ? " and others" : ""));
+                        + (checkKeys.size() > LISTED_CHECKS_MAX ? " and others" : ""));
     }
 
-    private List<GroupingKey> addresses(JobEvaluator judge) {
-        return judge.job(job).map(Job::checks).orElse(List.of()).stream()
-                .map(Job.CheckState::address)
+    private List<GroupingKey> listCheckKeys(JobEvaluator evaluator) {
+        return evaluator.findJob(job).map(Job::checks).orElse(List.of()).stream()
+                .map(Job.CheckState::checkKey)
                 .toList();
     }
 
@@ -121,10 +121,10 @@ public record Retirement(String job, Optional<String> check, OptionalLong expect
      * Returns whether a rule would still expect the job to run after the retirement, although no remaining group
      * matches the rule.
      */
-    boolean staysExpected(Rules rules, List<GroupingKey> retired, List<GroupingKey> remaining) {
-        return rules.positionsExpecting(job).stream()
+    boolean isStillExpectedByRule(Rules rules, List<GroupingKey> retired, List<GroupingKey> remaining) {
+        return rules.findScheduleRuleIndexes(job).stream()
                 .map(position -> rules.list().get(position).selector())
-                .anyMatch(selector -> (check.isEmpty() || retired.stream().anyMatch(selector::matches))
+                .anyMatch(selector -> (checkId.isEmpty() || retired.stream().anyMatch(selector::matches))
                         && remaining.stream().noneMatch(selector::matches));
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 final class ActiveFailures {
 
     private static final int RECENT_RUNS = 10;
-    private static final int RELAPSES_MIN = 3;
+    private static final int FLAPS_MIN = 3;
 
     /** The number of consecutive successful runs that clears the flapping alert. */
     private static final int RECOVERY_RUNS = 3;
 
-    private final Map<CheckRuns.Family, List<CheckRuns>> families;
-    private final Map<List<?>, Neighbours> neighbours = new HashMap<>();
+    private final Map<CheckRuns.ScheduleScope, List<CheckRuns>> checksByScope;
+    private final Map<List<?>, PeerResults> peerResults = new HashMap<>();
     private final Set<CheckRuns> superseded = new HashSet<>();
 
     /**
@@ -45,107 +45,107 @@ final class ActiveFailures {
      *
      * @param isOneOff true if successful runs of new groups can clear the failure
      */
-    record Failure(FailureCause fault, RunResult.Source source, boolean isOneOff) {}
+    record Failure(FailureCause cause, RunResult.Source source, boolean isOneOff) {}
 
     /** The first run that a group or host has reported. */
-    private record Arrival(GroupingKey key, long timeNanos) {
+    private record FirstReport(GroupingKey key, long timeNanos) {
         /**
          * Returns whether this report belongs to a later job run than {@code other}. Being newer is not enough, because
          * the hosts of a new fleet all report within one run.
          */
-        boolean isOfALaterRunThan(Arrival other, long gapNanos) {
+        boolean belongsToLaterRun(FirstReport other, long runWindowNanos) {
             return timeNanos > other.timeNanos
-                    && (timeNanos - other.timeNanos >= gapNanos
-                            || !KeyPatterns.runNumber(key).equals(KeyPatterns.runNumber(other.key)));
+                    && (timeNanos - other.timeNanos >= runWindowNanos
+                            || !KeyPatterns.extractBuildNumber(key).equals(KeyPatterns.extractBuildNumber(other.key)));
         }
     }
 
     /**
      * The results of related checks that determine whether a failed one-off is still failing.
      *
-     * @param secondNewest the earlier of the last two successful runs of new groups
+     * @param secondLastSuccess the earlier of the last two successful runs of new groups
      */
-    private record Neighbours(Optional<Arrival> secondNewest, int failuresInARow) {}
+    private record PeerResults(Optional<FirstReport> secondLastSuccess, int countTrailingFailures) {}
 
     ActiveFailures(List<CheckRuns> checks) {
-        this.families = checks.stream().allMatch(CheckRuns::isCalm) ? Map.of() : CheckRuns.byFamily(checks);
+        this.checksByScope = checks.stream().allMatch(CheckRuns::isFailureFree) ? Map.of() : CheckRuns.groupByScheduleScope(checks);
     }
 
     /**
      * Returns the check's latest failure that no later run of the check has cleared, ignoring {@code fail_after} and
      * other checks.
      */
-    static Optional<FailureCause> last(CheckRuns check) {
-        return failedSeries(check).stream()
-                .flatMap(runs -> Stream.ofNullable(runs.get(runs.size() - 1).fault()))
-                .reduce(FailureCause::later);
+    static Optional<FailureCause> findLastFailure(CheckRuns check) {
+        return recentFailedHistories(check).stream()
+                .flatMap(runs -> Stream.ofNullable(runs.get(runs.size() - 1).failure()))
+                .reduce(FailureCause::mostRecent);
     }
 
-    Optional<Failure> of(CheckRuns check) {
+    Optional<Failure> findFailure(CheckRuns check) {
         Failure latest = null;
-        for (List<RunResult> runs : failedSeries(check)) {
+        for (List<RunResult> runs : recentFailedHistories(check)) {
             RunResult last = runs.get(runs.size() - 1);
-            FailureCause fault = last.fault();
-            if (fault != null && (latest == null || fault.timeNanos() > latest.fault.timeNanos())) {
+            FailureCause cause = last.failure();
+            if (cause != null && (latest == null || cause.timeNanos() > latest.cause.timeNanos())) {
                 boolean isOneOff = hostOf(last, check).isEmpty()
                         ? check.isOneOff()
-                        : runs.size() == 1 && check.policy().isAutomatic();
-                latest = counts(check, runs, isOneOff) ? new Failure(fault, last.source(), isOneOff) : latest;
+                        : runs.size() == 1 && check.policy().usesAutomaticGrouping();
+                latest = isFailureActive(check, runs, isOneOff) ? new Failure(cause, last.source(), isOneOff) : latest;
             }
         }
         return Optional.ofNullable(latest);
     }
 
-    /** Returns whether {@link #of} has dismissed a failure of the check because newer one-offs have succeeded. */
+    /** Returns whether {@link #findFailure} has dismissed a failure of the check because newer one-offs have succeeded. */
     boolean isSuperseded(CheckRuns check) {
         return superseded.contains(check);
     }
 
-    private boolean counts(CheckRuns check, List<RunResult> runs, boolean isOneOff) {
+    private boolean isFailureActive(CheckRuns check, List<RunResult> runs, boolean isOneOff) {
         RunResult last = runs.get(runs.size() - 1);
-        int inARow = failuresInARow(runs);
-        List<CheckRuns> family = families.getOrDefault(check.family(), List.of());
-        if (isOneOff && (family.size() > 1 || last.source() == RunResult.Source.PROCESS)) {
-            Neighbours others = neighbours.computeIfAbsent(
-                    List.of(check.family(), last.source()), any -> neighbours(family, last.source(), check.policy()));
-            if (others.secondNewest
-                    .filter(good -> good.isOfALaterRunThan(new Arrival(last.key(), last.timeNanos()), check.gapNanos()))
+        int failureCount = countTrailingFailures(runs);
+        List<CheckRuns> peers = checksByScope.getOrDefault(check.scheduleScope(), List.of());
+        if (isOneOff && (peers.size() > 1 || last.source() == RunResult.Source.PROCESS)) {
+            PeerResults summary = peerResults.computeIfAbsent(
+                    List.of(check.scheduleScope(), last.source()), any -> summarizePeers(peers, last.source(), check.policy()));
+            if (summary.secondLastSuccess
+                    .filter(success -> success.belongsToLaterRun(new FirstReport(last.key(), last.timeNanos()), check.runWindowNanos()))
                     .isPresent()) {
                 superseded.add(check);
                 return false;
             }
-            inARow = Math.max(inARow, others.failuresInARow);
+            failureCount = Math.max(failureCount, summary.countTrailingFailures);
         }
-        return !last.source().hasRuns() || inARow >= check.policy().failAfter();
+        return !last.source().countsAsRun() || failureCount >= check.policy().failAfter();
     }
 
-    private static Neighbours neighbours(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {
-        List<Arrival> good = new ArrayList<>();
-        List<RunResult> ofOneOffs = new ArrayList<>();
+    private static PeerResults summarizePeers(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {
+        List<FirstReport> successes = new ArrayList<>();
+        List<RunResult> oneOffResults = new ArrayList<>();
         for (CheckRuns check : checks) {
 
-            List<RunResult> reports = check.reports().stream()
-                    .filter(each -> each.source() == source && each.counts())
+            List<RunResult> results = check.results().stream()
+                    .filter(each -> each.source() == source && each.affectsState())
                     .toList();
-            good.addAll(goodArrivals(check, reports));
-            ofOneOffs.addAll(source == RunResult.Source.PROCESS || check.isOneOff() ? reports : List.of());
+            successes.addAll(findFirstRunSuccesses(check, results));
+            oneOffResults.addAll(source == RunResult.Source.PROCESS || check.isOneOff() ? results : List.of());
         }
-        good.sort(Comparator.comparingLong(each -> -each.timeNanos));
-        ofOneOffs.sort(RunResult.OLDEST_FIRST);
-        return new Neighbours(good.stream().skip(1).findFirst(), failuresInARow(RunResult.runs(ofOneOffs, policy)));
+        successes.sort(Comparator.comparingLong(each -> -each.timeNanos));
+        oneOffResults.sort(RunResult.OLDEST_FIRST);
+        return new PeerResults(successes.stream().skip(1).findFirst(), countTrailingFailures(RunResult.mergeOverlapping(oneOffResults, policy)));
     }
 
-    private static List<Arrival> goodArrivals(CheckRuns check, List<RunResult> reports) {
-        Set<GroupingKey> once = check.check().groups().stream()
+    private static List<FirstReport> findFirstRunSuccesses(CheckRuns check, List<RunResult> results) {
+        Set<GroupingKey> singleRunKeys = check.check().groups().stream()
                 .filter(check::hasRunOnce)
                 .map(GroupRuns::key)
                 .collect(Collectors.toSet());
-        return split(reports, each -> List.of(each.key(), hostOf(each, check))).stream()
-                .filter(own -> !own.get(own.size() - 1).isFailure())
-                .filter(own -> hostOf(own.get(0), check).isEmpty()
-                        ? once.contains(own.get(0).key())
-                        : own.size() == 1)
-                .map(own -> new Arrival(own.get(0).key(), own.get(0).beginNanos()))
+        return groupBy(results, each -> List.of(each.key(), hostOf(each, check))).stream()
+                .filter(hostResults -> !hostResults.get(hostResults.size() - 1).isFailure())
+                .filter(hostResults -> hostOf(hostResults.get(0), check).isEmpty()
+                        ? singleRunKeys.contains(hostResults.get(0).key())
+                        : hostResults.size() == 1)
+                .map(hostResults -> new FirstReport(hostResults.get(0).key(), hostResults.get(0).startOrEndNanos()))
                 .toList();
     }
 
@@ -153,22 +153,22 @@ final class ActiveFailures {
      * Returns the check's recent failure count if the check is flapping, that is, alternating between failure and
      * success.
      */
-    static Optional<Job.Flaky> flaky(CheckRuns check) {
+    static Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
         for (List<RunResult> runs :
-                check.policy().failAfter() == 1 ? failedSeries(check) : List.<List<RunResult>>of()) {
+                check.policy().failAfter() == 1 ? recentFailedHistories(check) : List.<List<RunResult>>of()) {
             List<Boolean> latestFirst = new ArrayList<>();
             for (int i = runs.size() - 1; i >= 0 && latestFirst.size() < RECENT_RUNS; i--) {
                 if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i), check.policy())) {
                     latestFirst.add(runs.get(i).isFailure());
                 }
             }
-            long relapses = IntStream.range(0, latestFirst.size())
+            long flaps = IntStream.range(0, latestFirst.size())
                     .filter(i -> latestFirst.get(i) && (i == 0 || !latestFirst.get(i - 1)))
                     .count();
-            if (runs.get(0).source().hasRuns()
-                    && relapses >= RELAPSES_MIN
+            if (runs.get(0).source().countsAsRun()
+                    && flaps >= FLAPS_MIN
                     && latestFirst.indexOf(true) < RECOVERY_RUNS) {
-                return Optional.of(new Job.Flaky(
+                return Optional.of(new Job.FlappingCheck(
                         check.check().key().labels(), Collections.frequency(latestFirst, true), latestFirst.size()));
             }
         }
@@ -176,22 +176,22 @@ final class ActiveFailures {
     }
 
     private static boolean isRetry(RunResult later, RunResult earlier, JobPolicy policy) {
-        String number =
-                earlier.isFailure() && !later.key().equals(earlier.key()) ? policy.runNumber(earlier.key()) : "";
-        return !number.isEmpty() && number.equals(policy.runNumber(later.key()));
+        String buildNumber =
+                earlier.isFailure() && !later.key().equals(earlier.key()) ? policy.buildNumberOf(earlier.key()) : "";
+        return !buildNumber.isEmpty() && buildNumber.equals(policy.buildNumberOf(later.key()));
     }
 
     /**
-     * Returns {@link #allFailedSeries}, or an empty list if the latest groups alone show that the check has recovered.
+     * Returns {@link #allFailedHistories}, or an empty list if the latest groups alone show that the check has recovered.
      */
-    private static List<List<RunResult>> failedSeries(CheckRuns check) {
-        if (check.isCalm()) {
+    private static List<List<RunResult>> recentFailedHistories(CheckRuns check) {
+        if (check.isFailureFree()) {
             return List.of();
         }
-        CheckRuns abridged = check.abridged();
-        return !abridged.equals(check) && allFailedSeries(abridged).stream().allMatch(ActiveFailures::hasRecovered)
+        CheckRuns trimmed = check.withoutOldSuccesses();
+        return !trimmed.equals(check) && allFailedHistories(trimmed).stream().allMatch(ActiveFailures::hasRecovered)
                 ? List.of()
-                : allFailedSeries(check);
+                : allFailedHistories(check);
     }
 
     private static boolean hasRecovered(List<RunResult> runs) {
@@ -202,29 +202,29 @@ final class ActiveFailures {
      * Returns the run history of each result source (such as pings) that has had a failure. OTLP processes on several
      * hosts share a group, so each host gets a separate history.
      */
-    private static List<List<RunResult>> allFailedSeries(CheckRuns check) {
-        Set<RunResult.Source> failed = EnumSet.noneOf(RunResult.Source.class);
-        for (RunResult each : check.reports()) {
-            if (each.isFailure()) {
-                failed.add(each.source());
+    private static List<List<RunResult>> allFailedHistories(CheckRuns check) {
+        Set<RunResult.Source> failedSources = EnumSet.noneOf(RunResult.Source.class);
+        for (RunResult result : check.results()) {
+            if (result.isFailure()) {
+                failedSources.add(result.source());
             }
         }
-        List<List<RunResult>> series = new ArrayList<>();
-        for (RunResult.Source source : failed) {
-            List<RunResult> reports = new ArrayList<>(check.reports());
-            reports.removeIf(each -> each.source() != source || !each.counts());
+        List<List<RunResult>> histories = new ArrayList<>();
+        for (RunResult.Source source : failedSources) {
+            List<RunResult> results = new ArrayList<>(check.results());
+            results.removeIf(result -> result.source() != source || !result.affectsState());
             // A process recorded before log format 9 or restored from a backup has no host, so any later process
             // supersedes it.
-            long lastWithHost = reports.stream()
-                    .filter(each -> !hostOf(each, check).isEmpty())
-                    .mapToLong(RunResult::beginNanos)
+            long lastWithHost = results.stream()
+                    .filter(result -> !hostOf(result, check).isEmpty())
+                    .mapToLong(RunResult::startOrEndNanos)
                     .max()
                     .orElse(0);
-            reports.removeIf(each -> each.host().isEmpty() && each.timeNanos() < lastWithHost);
-            split(reports, each -> hostOf(each, check))
-                    .forEach(own -> series.add(RunResult.runs(sideBySide(own, check), check.policy())));
+            results.removeIf(result -> result.host().isEmpty() && result.timeNanos() < lastWithHost);
+            groupBy(results, result -> hostOf(result, check))
+                    .forEach(hostResults -> histories.add(RunResult.mergeOverlapping(extendContainerRuns(hostResults, check), check.policy())));
         }
-        return series;
+        return histories;
     }
 
     /**
@@ -232,44 +232,44 @@ final class ActiveFailures {
      * long as it exists. A healthy replica therefore overlaps a failed replica, and does not count as its retry until
      * it has reported twice.
      */
-    private static List<RunResult> sideBySide(List<RunResult> reports, CheckRuns check) {
-        if (!check.check().hasContainers()) {
-            return reports;
+    private static List<RunResult> extendContainerRuns(List<RunResult> results, CheckRuns check) {
+        if (!check.check().hasAutoMergedGroups()) {
+            return results;
         }
-        Map<GroupingKey, Long> previous = new HashMap<>();
+        Map<GroupingKey, Long> previousReportNanos = new HashMap<>();
         for (GroupRuns runs : check.check().groups()) {
             // Successful pushes are not recorded, but the longest gap gives the earliest possible time of the previous
             // push.
-            long pause = TimeUnit.SECONDS.toNanos(runs.group().pace().longestPauseSeconds() + 1); if (!runs.group().pace().isEmpty()) { previous.put(runs.key(), Math.max(runs.group().pace().firstNanos(), runs.group().lastRunNanos() - pause));
+            long longestGapNanos = TimeUnit.SECONDS.toNanos(runs.group().runIntervals().longestGapSeconds() + 1); if (!runs.group().runIntervals().isEmpty()) { previousReportNanos.put(runs.key(), Math.max(runs.group().runIntervals().firstNanos(), runs.group().lastRunNanos() - longestGapNanos));
             }
         }
         List<RunResult> widened = new ArrayList<>();
-        for (RunResult each : reports) {
-            Long since = previous.put(each.key(), each.timeNanos() + 1);
+        for (RunResult result : results) {
+            Long since = previousReportNanos.put(result.key(), result.timeNanos() + 1);
             widened.add(
-                    since == null || since >= each.beginNanos()
-                            ? each
+                    since == null || since >= result.startOrEndNanos()
+                            ? result
                             : new RunResult(
-                                    each.source(),
-                                    each.key(),
+                                    result.source(),
+                                    result.key(),
                                     since,
-                                    each.timeNanos(),
-                                    each.host(),
-                                    each.fault(),
+                                    result.timeNanos(),
+                                    result.host(),
+                                    result.failure(),
                                     true));
         }
         return widened;
     }
 
-    private static Collection<List<RunResult>> split(List<RunResult> reports, Function<RunResult, Object> by) {
-        Map<Object, List<RunResult>> parts = new LinkedHashMap<>();
-        reports.forEach(each ->
-                parts.computeIfAbsent(by.apply(each), any -> new ArrayList<>()).add(each));
-        return parts.values();
+    private static Collection<List<RunResult>> groupBy(List<RunResult> results, Function<RunResult, Object> classifier) {
+        Map<Object, List<RunResult>> grouped = new LinkedHashMap<>();
+        results.forEach(each ->
+                grouped.computeIfAbsent(classifier.apply(each), any -> new ArrayList<>()).add(each));
+        return grouped.values();
     }
 
-    private static String hostOf(RunResult report, CheckRuns check) {
-        if (report.source() != RunResult.Source.PROCESS) {
+    private static String hostOf(RunResult result, CheckRuns check) {
+        if (result.source() != RunResult.Source.PROCESS) {
             return "";
         }
         return check.policy()
@@ -277,10 +277,10 @@ final class ActiveFailures {
                         .filter(names -> names.contains(JobSettings.HOST))
                         .isPresent()
                 ? ""
-                : KeyPatterns.lastingPart(new Label(JobSettings.HOST, report.host()));
+                : KeyPatterns.maskGeneratedName(new Label(JobSettings.HOST, result.host()));
     }
 
-    private static int failuresInARow(List<RunResult> runs) {
+    private static int countTrailingFailures(List<RunResult> runs) {
         int count = 0;
         while (count < runs.size() && runs.get(runs.size() - 1 - count).isFailure()) {
             count++;

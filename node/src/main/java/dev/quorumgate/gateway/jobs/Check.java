@@ -16,81 +16,81 @@ import java.util.stream.Collectors;
 /**
  * One separately monitored host, environment or shard of a job, made up of the groups that share a {@link CheckKey}.
  *
- * @param stated the settings sent with the check's pings, or else the job-wide settings
+ * @param pingSettings the settings sent with the check's pings, or else the job-wide settings
  * @param groups the check's groups, ordered by their latest report, oldest first
  */
-record Check(CheckKey key, JobPolicy policy, Optional<Job.Description> stated, List<GroupRuns> groups) {
+record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, List<GroupRuns> groups) {
     /** Creates a check by merging its groups' ping settings over the job-wide settings stored by log format 8. */
-    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.Description> ofJob, JobPolicyFactory rules) {
-        Optional<Job.Description> stated = ofJob;
-        JobSettings settings = ofJob.map(Job.Description::settings).orElse(JobSettings.NONE);
+    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.DeclaredSettings> jobSettings, JobPolicyFactory policies) {
+        Optional<Job.DeclaredSettings> pingSettings = jobSettings;
+        JobSettings settings = jobSettings.map(Job.DeclaredSettings::settings).orElse(JobSettings.NONE);
         JobSettings previous = null;
-        for (GroupRuns each : stating(groups)) {
-            if (Objects.equals(each.facts().stated(), previous)) {
+        for (GroupRuns runs : groupsWithPingSettings(groups)) {
+            if (Objects.equals(runs.groupPolicy().pingSettings(), previous)) {
                 continue;
             }
-            previous = each.facts().stated();
-            PingSettings sent = each.group().runs().stated().orElseThrow();
-JobSettings next = settings.with(sent.settings());
-            if (!next.equals(settings)) {
-                settings = next;
-                stated = next.equals(JobSettings.NONE)
+            previous = runs.groupPolicy().pingSettings();
+            PingSettings sent = runs.group().runs().pingSettings().orElseThrow();
+JobSettings merged = settings.with(sent.settings());
+            if (!merged.equals(settings)) {
+                settings = merged;
+                pingSettings = merged.equals(JobSettings.NONE)
                         ? Optional.empty()
-                        : Optional.of(new Job.Description(next, each.key(), sent.source(), sent.sinceNanos()));
+                        : Optional.of(new Job.DeclaredSettings(merged, runs.key(), sent.source(), sent.sinceNanos()));
             }
         }
         List<GroupRuns> sorted = new ArrayList<>(groups);
         sorted.sort(GroupRuns.OLDEST_FIRST);
         GroupRuns latest = sorted.get(sorted.size() - 1);
-        JobPolicy own = latest.facts().policy();
+        JobPolicy latestPolicy = latest.groupPolicy().jobPolicy();
         return new Check(
                 key,
-                Objects.equals(own.ofPings(), settings) ? own : rules.policyOf(latest.key(), settings),
-                stated,
+                Objects.equals(latestPolicy.pingSettings(), settings) ? latestPolicy : policies.policyOf(latest.key(), settings),
+                pingSettings,
                 sorted);
     }
 
     /** Returns the groups that have ping settings, ordered by when they last sent them, oldest first. */
-    static List<GroupRuns> stating(List<GroupRuns> groups) {
-        List<GroupRuns> stating = new ArrayList<>();
-        for (GroupRuns each : groups) {
-            if (each.group().runs().stated().isPresent()) {
-                stating.add(each);
+    static List<GroupRuns> groupsWithPingSettings(List<GroupRuns> groups) {
+        List<GroupRuns> withSettings = new ArrayList<>();
+        for (GroupRuns runs : groups) {
+            if (runs.group().runs().pingSettings().isPresent()) {
+                withSettings.add(runs);
             }
         }
-        stating.sort(Comparator.<GroupRuns>comparingLong(
-                        each -> each.group().runs().stated().orElseThrow().latestNanos())
+        withSettings.sort(Comparator.<GroupRuns>comparingLong(
+                        runs -> runs.group().runs().pingSettings().orElseThrow().latestNanos())
                 .thenComparing(GroupRuns::key));
-        return stating;
+        return withSettings;
     }
 
-    GroupRuns latest() {
+    GroupRuns latestGroup() {
         return groups.get(groups.size() - 1);
     }
 
     /**
      * Returns whether automatic grouping has merged several groups with generated names, such as pods, into this check.
      */
-    boolean hasContainers() {
-        return groups.size() > 1 && policy.isAutomatic();
+    boolean hasAutoMergedGroups() {
+        return groups.size() > 1 && policy.usesAutomaticGrouping();
     }
 
     boolean hasSeveralSuccessfulGroups() {
         int successful = 0;
         for (int i = 0; i < groups.size() && successful < 2; i++) {
-            GroupRuns each = groups.get(i);
-            successful += each.facts().isCalm() && each.group().lastRunNanos() != 0 ? 1 : 0;
+            GroupRuns runs = groups.get(i);
+            successful += runs.groupPolicy().isFailureFree() && runs.group().lastRunNanos() != 0 ? 1 : 0;
         }
         return successful > 1;
     }
 
-    Map<GroupingKey, Long> firstRuns() {
+    Map<GroupingKey, Long> firstRunNanosByGroup() {
         return groups.stream()
-                .collect(Collectors.toMap(GroupRuns::key, each -> GroupRuns.firstRunNanos(each.group()), Math::max));
+                .collect(Collectors.toMap(GroupRuns::key, runs -> GroupRuns.firstRunNanos(runs.group()), Math::max));
     }
 
-    boolean has(GroupRuns.Presence presence) {
-        return groups.stream().anyMatch(each -> each.presence() == presence);
+    boolean hasGroupWith(GroupRuns.Presence presence) {
+        return groups.stream().anyMatch(runs -> runs.presence() == presence);
     }
 
     /**
@@ -98,10 +98,10 @@ JobSettings next = settings.with(sent.settings());
      * check may still count for other checks.
      */
     boolean exists() {
-        for (GroupRuns each : groups) {
-            boolean isOwnSchedule = policy.origin() == Job.Origin.RULE
-                    || each.group().runs().stated().isPresent();
-            if (each.presence() != GroupRuns.Presence.DELETED || (policy.outlastsDeletion() && isOwnSchedule)) {
+        for (GroupRuns runs : groups) {
+            boolean hasDeclaredSchedule = policy.scheduleOrigin() == Job.Origin.RULE
+                    || runs.group().runs().pingSettings().isPresent();
+            if (runs.presence() != GroupRuns.Presence.DELETED || (policy.isExpectedAfterDeletion() && hasDeclaredSchedule)) {
                 return true;
             }
         }
@@ -109,9 +109,9 @@ JobSettings next = settings.with(sent.settings());
     }
 
     /** Returns the check key's labels that contain no wildcard, which are used to route alerts. */
-    List<Label> lastingLabels() {
+    List<Label> stableLabels() {
         List<Label> labels = new ArrayList<>(key.labels().labels());
-        labels.retainAll(latest().key().labels());
+        labels.retainAll(latestGroup().key().labels());
         return labels;
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.Collection;
 
@@ -11,22 +11,22 @@ import java.util.Collection;
 record CheckKey(GroupingKey labels) {
     static CheckKey of(GroupingKey key, JobPolicy policy) {
         return policy.runLabels()
-                .map(names -> without(key, names))
-                .orElseGet(() -> new CheckKey(KeyPatterns.address(key)));
+                .map(names -> withoutLabels(key, names))
+                .orElseGet(() -> new CheckKey(KeyPatterns.toCheckKey(key)));
     }
 
-    static CheckKey without(GroupingKey key, Collection<String> names) {
-        return new CheckKey(KeyPatterns.without(key, names));
+    static CheckKey withoutLabels(GroupingKey key, Collection<String> names) {
+        return new CheckKey(KeyPatterns.withoutLabels(key, names));
     }
 
     /**
      * Returns whether {@code id} refers to this check. The ID may contain a label value of {@code group} in place of a
      * wildcard, as IDs from version 0.3.0 do for builds and dates.
      */
-    boolean isNamedBy(GroupingKey id, GroupingKey group) {
+    boolean matchesId(GroupingKey id, GroupingKey group) {
         return id.labels().size() == labels.labels().size()
                 && id.labels().stream()
                         .allMatch(label -> labels.labels().contains(label)
-                                || (labels.has(label.name()) && group.labels().contains(label)));
+                                || (labels.hasLabel(label.name()) && group.labels().contains(label)));
     }
 }

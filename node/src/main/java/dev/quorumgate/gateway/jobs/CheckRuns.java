@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckRuns {
     /** While a job's interval is unknown, reports within this duration count as one run. */
-    static final Duration DEFAULT_GAP = Duration.ofHours(1);
+    static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
 
     /**
      * One more than the number of successful runs that clears a flapping alert, because the latest group may still be
@@ -42,56 +42,56 @@ final class CheckRuns {
     private final long nowNanos;
 
     /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
-    private final List<RunResult> timedReports = new ArrayList<>();
+    private final List<RunResult> timeDependentResults = new ArrayList<>();
 
     /** All run results. Built lazily, because the state of most checks can be determined without them. */
-    private @Nullable List<RunResult> reports;
+    private @Nullable List<RunResult> results;
 
-    private boolean isCalm = true;
+    private boolean isFailureFree = true;
     private long firstRunNanos = Long.MAX_VALUE;
     private long lastRunNanos;
-    private long longestPauseSeconds;
+    private long longestGapSeconds;
     private long runningSinceNanos = Long.MAX_VALUE;
-    private long endsByNanos;
+    private long runDeadlineNanos;
 
     CheckRuns(Check check, JobSnapshot job, Instant now) {
         this.check = check;
         this.job = job;
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
-        int left = check.groups().size();
-        for (GroupRuns each : check.groups()) {
-            if (!each.facts().isCalm()) {
-                isCalm = false;
-                each.pings().open().forEach(start -> add(each, start));
-                each.facts().lastSuccess().ifPresent(seconds -> timedReports.add(lastSuccess(each, seconds)));
+        int remaining = check.groups().size();
+        for (GroupRuns runs : check.groups()) {
+            if (!runs.groupPolicy().isFailureFree()) {
+                isFailureFree = false;
+                runs.pings().openStarts().forEach(start -> addStartedRun(runs, start));
+                runs.groupPolicy().lastSuccessSeconds().ifPresent(successSeconds -> timeDependentResults.add(evaluateLastSuccess(runs, successSeconds)));
             }
-            if (!each.group().runs().processes().runs().isEmpty()) {
-                endsByNanos = Math.max(endsByNanos, each.exportsUntilNanos());
+            if (!runs.group().runs().processes().runs().isEmpty()) {
+                runDeadlineNanos = Math.max(runDeadlineNanos, runs.lastProcessExitNanos());
             }
-            addTimes(each.group(), --left < RunTimeline.LENGTH - 1);
+            recordRunTimes(runs.group(), --remaining < RunTimeline.LENGTH - 1);
         }
     }
 
-    private void add(GroupRuns group, PingHistory.Start start) {
-        Duration limit = job.ledger()
-                .runLimit(group.key(), group.pings(), policy().ofPings(), job.rules(), SelectorMatcher.DIRECT);
+    private void addStartedRun(GroupRuns group, PingHistory.Start start) {
+        Duration limit = job.runCounters()
+                .maxRunDuration(group.key(), group.pings(), policy().pingSettings(), job.rules(), SelectorMatcher.DIRECT);
         long deadline = start.timeNanos() + limit.toNanos();
         if (nowNanos > deadline) {
-            timedReports.add(group.report(
+            timeDependentResults.add(group.createResult(
                     RunResult.Source.PING,
                     0,
                     start.timeNanos(),
                     start.host(),
-                    FailureCause.unfinished(
+                    FailureCause.forUnfinishedRun(
                             group.key(), start, limit, group.pings().log())));
         } else if (group.presence() != GroupRuns.Presence.DELETED
                 && group.pings()
-                        .running()
+                        .findRunInProgress()
                         .filter(first -> first.timeNanos() <= start.timeNanos())
                         .isPresent()) {
             runningSinceNanos = Math.min(runningSinceNanos, start.timeNanos());
-            endsByNanos = Math.max(endsByNanos, deadline);
+            runDeadlineNanos = Math.max(runDeadlineNanos, deadline);
         }
     }
 
@@ -99,25 +99,25 @@ final class CheckRuns {
      * Evaluates a group's {@code last_success} gauge. The group fails if the gauge is missing, or if the next success
      * is overdue and the group has pushed in a later run than its last success.
      */
-    private RunResult lastSuccess(GroupRuns runs, long seconds) {
+    private RunResult evaluateLastSuccess(GroupRuns runs, long successSeconds) {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
-                .map(schedule -> schedule.after(seconds).with(policy().grace()))
-                .filter(due -> seconds != 0 && due.isOverdue(now))
-                .map(due -> TimeUnit.SECONDS.toNanos((seconds + due.expected()) / 2))
+                .map(schedule -> schedule.nextDueTime(successSeconds).withGrace(policy().grace()))
+                .filter(due -> successSeconds != 0 && due.isOverdue(now))
+                .map(due -> TimeUnit.SECONDS.toNanos((successSeconds + due.expected()) / 2))
                 .filter(from -> group.pushTimeNanos() >= from);
-        FailureCause fault = seconds == 0
-                ? FailureCause.ofGauge(
+        FailureCause failure = successSeconds == 0
+                ? FailureCause.forLastSuccessGauge(
                         group,
                         job.rules()
-                                        .first(group.key(), Rule::lastSuccess, SelectorMatcher.DIRECT)
+                                        .findSetting(group.key(), Rule::lastSuccess, SelectorMatcher.DIRECT)
                                         .orElseThrow() + " contains no success timestamp")
                 : unsuccessfulFrom
-                        .map(any -> FailureCause.ofGauge(
-                                group, "its last success was at " + Instant.ofEpochSecond(seconds)))
+                        .map(any -> FailureCause.forLastSuccessGauge(
+                                group, "its last success was at " + Instant.ofEpochSecond(successSeconds)))
                         .orElse(null);
-        return runs.report(
-                RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", fault);
+        return runs.createResult(
+                RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", failure);
     }
 
     /**
@@ -126,16 +126,16 @@ final class CheckRuns {
      * @param followsPrevious true if the group directly follows the previously added group; false for old groups, which
      *     are only sampled
      */
-    private void addTimes(Group group, boolean followsPrevious) {
+    private void recordRunTimes(Group group, boolean followsPrevious) {
         long last = group.lastRunNanos();
         if (last != 0) {
             long first = GroupRuns.firstRunNanos(group);
             long sincePrevious =
                     lastRunNanos == 0 || !followsPrevious ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
-            longestPauseSeconds = Math.max(
-                    longestPauseSeconds, Math.max(sincePrevious, group.pace().longestPauseSeconds()));
+            longestGapSeconds = Math.max(
+                    longestGapSeconds, Math.max(sincePrevious, group.runIntervals().longestGapSeconds()));
             firstRunNanos = Math.min(
-                    firstRunNanos, group.pace().isEmpty() ? first : group.pace().firstNanos());
+                    firstRunNanos, group.runIntervals().isEmpty() ? first : group.runIntervals().firstNanos());
             lastRunNanos = Math.max(lastRunNanos, last);
         }
     }
@@ -149,34 +149,34 @@ final class CheckRuns {
     }
 
     /** Returns the run results of all the check's groups, oldest first. */
-    List<RunResult> reports() {
-        if (reports == null) {
-            List<RunResult> all = new ArrayList<>();
-            check.groups().forEach(each -> all.addAll(each.reports(nowNanos)));
-            all.addAll(timedReports);
-            all.sort(RunResult.OLDEST_FIRST);
-            reports = all;
+    List<RunResult> results() {
+        if (results == null) {
+            List<RunResult> allResults = new ArrayList<>();
+            check.groups().forEach(each -> allResults.addAll(each.collectResults(nowNanos)));
+            allResults.addAll(timeDependentResults);
+            allResults.sort(RunResult.OLDEST_FIRST);
+            results = allResults;
         }
-        return reports;
+        return results;
     }
 
-    /** Returns whether all the check's groups are {@linkplain GroupPolicy#isCalm free of failures}. */
-    boolean isCalm() {
-        return isCalm;
+    /** Returns whether all the check's groups are {@linkplain GroupPolicy#isFailureFree free of failures}. */
+    boolean isFailureFree() {
+        return isFailureFree;
     }
 
     /** Returns this check with all its failures, but only its latest successful groups. */
-    CheckRuns abridged() {
+    CheckRuns withoutOldSuccesses() {
         List<GroupRuns> kept = new ArrayList<>();
-        int left = check.groups().size();
-        for (GroupRuns each : check.groups()) {
-            if (--left < RECENT_GROUPS || !each.facts().isCalm()) {
-                kept.add(each);
+        int remaining = check.groups().size();
+        for (GroupRuns runs : check.groups()) {
+            if (--remaining < RECENT_GROUPS || !runs.groupPolicy().isFailureFree()) {
+                kept.add(runs);
             }
         }
         return kept.size() == check.groups().size()
                 ? this
-                : new CheckRuns(new Check(check.key(), policy(), check.stated(), kept), job, now);
+                : new CheckRuns(new Check(check.key(), policy(), check.pingSettings(), kept), job, now);
     }
 
     long lastRunNanos() {
@@ -184,8 +184,8 @@ final class CheckRuns {
     }
 
     /** Returns the deadline for the check's runs in progress, or 0 if there are none. */
-    long endsByNanos() {
-        return endsByNanos;
+    long runDeadlineNanos() {
+        return runDeadlineNanos;
     }
 
     Optional<Instant> runningSince() {
@@ -194,12 +194,12 @@ final class CheckRuns {
                 : Optional.of(Instant.ofEpochSecond(0, runningSinceNanos));
     }
 
-    long longestPauseSeconds() {
-        return longestPauseSeconds;
+    long longestGapSeconds() {
+        return longestGapSeconds;
     }
 
     /** Returns the time between the check's first and last run. */
-    Duration age() {
+    Duration historySpan() {
         return Duration.ofNanos(Math.max(0, lastRunNanos - firstRunNanos));
     }
 
@@ -207,50 +207,50 @@ final class CheckRuns {
      * Returns whether this check may have succeeded in the same job run in which {@code other} last succeeded, or in
      * which it failed if it has never succeeded.
      */
-    boolean ranBeside(CheckRuns other) {
-        long time = other.successes().max().orElse(other.check.latest().latestNanos());
+    boolean mayHaveRunConcurrently(CheckRuns other) {
+        long time = other.successTimesNanos().max().orElse(other.check.latestGroup().lastActivityNanos());
         // Successful pushes are not recorded, and a learned interval mistakes hosts with staggered schedules for a
         // single host.
-        boolean hasRecords = !policy().isLearned()
-                && check.latest().horizonNanos() == 0
-                && !check.latest().pings().ended().isEmpty();
+        boolean hasRecords = !policy().usesLearnedInterval()
+                && check.latestGroup().evictedBeforeNanos() == 0
+                && !check.latestGroup().pings().finishedRuns().isEmpty();
         return !equals(other)
                 && ((!hasRecords && firstRunNanos <= time && time <= lastRunNanos)
-                        || LongStream.concat(successes(), LongStream.of(firstRunNanos))
-                                .anyMatch(own -> Math.abs(own - time) <= gapNanos()));
+                        || LongStream.concat(successTimesNanos(), LongStream.of(firstRunNanos))
+                                .anyMatch(runNanos -> Math.abs(runNanos - time) <= runWindowNanos()));
     }
 
-    private LongStream successes() {
-        return reports().stream()
-                .filter(each -> each.source().hasRuns() && !each.isFailure())
+    private LongStream successTimesNanos() {
+        return results().stream()
+                .filter(each -> each.source().countsAsRun() && !each.isFailure())
                 .mapToLong(RunResult::timeNanos);
     }
 
     /**
      * Returns when the check becomes overdue according to the gaps between its runs, in Unix seconds; see
-     * {@link OverduePrefilter#overdueAt}.
+     * {@link OverduePrefilter#overdueAtSeconds}.
      */
-    long silentAt() {
+    long overdueAtSeconds() {
         return lastRunNanos == 0
                 ? Long.MAX_VALUE
-                : OverduePrefilter.overdueAt(firstRunNanos, lastRunNanos, longestPauseSeconds, policy().eachGroup());
+                : OverduePrefilter.overdueAtSeconds(firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
     }
 
     private Optional<Schedule> schedule() {
-        return policy().isLearned() ? job.learned().get() : policy().schedule();
+        return policy().usesLearnedInterval() ? job.learnedSchedule().get() : policy().schedule();
     }
 
     /**
      * Returns the run window, which is half the job's interval. Reports at least this far apart belong to different
      * runs.
      */
-    long gapNanos() {
+    long runWindowNanos() {
         return policy().schedule().isPresent()
                 ? policy().interval().toNanos() / 2
-                : job.learned()
+                : job.learnedSchedule()
                         .get()
                         .map(learned -> learned.interval().dividedBy(2))
-                        .orElse(DEFAULT_GAP)
+                        .orElse(DEFAULT_RUN_WINDOW)
                         .toNanos();
     }
 
@@ -260,62 +260,62 @@ final class CheckRuns {
      */
     boolean isOneOff() {
         // Each stage of a run may send a ping, and the run may last longer than a learned interval.
-        if (!policy().isAutomatic() || check.hasSeveralSuccessfulGroups()) {
+        if (!policy().usesAutomaticGrouping() || check.hasSeveralSuccessfulGroups()) {
             return false;
         }
-        List<RunResult> all = reports();
-        long first = all.isEmpty()
+        List<RunResult> allResults = results();
+        long first = allResults.isEmpty()
                 ? firstRunNanos
-                : Math.min(firstRunNanos, all.get(0).timeNanos());
-        long last = all.isEmpty()
+                : Math.min(firstRunNanos, allResults.get(0).timeNanos());
+        long last = allResults.isEmpty()
                 ? lastRunNanos
-                : Math.max(lastRunNanos, all.get(all.size() - 1).timeNanos());
+                : Math.max(lastRunNanos, allResults.get(allResults.size() - 1).timeNanos());
         long span = Math.max(0, last - first);
-        return span == 0 || span < runNanos();
+        return span == 0 || span < oneOffWindowNanos();
     }
 
-    private long runNanos() {
-        boolean isBuild = policy().isLearned()
-                && !policy().runNumber(check.latest().key()).isEmpty();
-        return Math.max(gapNanos(), isBuild ? DEFAULT_GAP.toNanos() : 0);
+    private long oneOffWindowNanos() {
+        boolean isBuild = policy().usesLearnedInterval()
+                && !policy().buildNumberOf(check.latestGroup().key()).isEmpty();
+        return Math.max(runWindowNanos(), isBuild ? DEFAULT_RUN_WINDOW.toNanos() : 0);
     }
 
     /** Returns whether the given group of this check has run only once, and can therefore supersede a one-off. */
     boolean hasRunOnce(GroupRuns group) {
-        return !GroupRuns.mayHaveRepeated(group.group(), Math.max(1, runNanos()));
+        return !GroupRuns.mayHaveMultipleRuns(group.group(), Math.max(1, oneOffWindowNanos()));
     }
 
     /**
      * Indexes checks by the schedule, team and environment of the one-offs that they can supersede. A one-off without a
      * team or environment can be superseded from any team or environment.
      */
-    static Map<Family, List<CheckRuns>> byFamily(List<CheckRuns> checks) {
-        Map<Family, List<CheckRuns>> families = new LinkedHashMap<>();
+    static Map<ScheduleScope, List<CheckRuns>> groupByScheduleScope(List<CheckRuns> checks) {
+        Map<ScheduleScope, List<CheckRuns>> checksByScope = new LinkedHashMap<>();
         checks.forEach(check -> Stream.of(
-                        check.family(), new Family(check.policy().plan(), List.of()))
+                        check.scheduleScope(), new ScheduleScope(check.policy().scheduleKey(), List.of()))
                 .distinct()
-                .forEach(family -> families.computeIfAbsent(family, any -> new ArrayList<>())
+                .forEach(scope -> checksByScope.computeIfAbsent(scope, any -> new ArrayList<>())
                         .add(check)));
-        return families;
+        return checksByScope;
     }
 
-    Optional<List<Label>> pipeline() {
-        return policy().plan().rule().isEmpty() && isOneOff()
-                ? KeyPatterns.pipeline(check.key().labels())
+    Optional<List<Label>> ciPipelineLabels() {
+        return policy().scheduleKey().ruleNumber().isEmpty() && isOneOff()
+                ? KeyPatterns.findPipelineLabels(check.key().labels())
                 : Optional.empty();
     }
 
-    CheckRuns with(JobPolicy policy, Optional<Job.Description> stated) {
-        return new CheckRuns(new Check(check.key(), policy, stated, check.groups()), job, now);
+    CheckRuns withPolicy(JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings) {
+        return new CheckRuns(new Check(check.key(), policy, pingSettings, check.groups()), job, now);
     }
 
-    Family family() {
-        return new Family(policy().plan(), KeyPatterns.scope(check.key().labels()));
+    ScheduleScope scheduleScope() {
+        return new ScheduleScope(policy().scheduleKey(), KeyPatterns.teamAndEnvironmentLabels(check.key().labels()));
     }
 
     /**
      * Identifies the checks that share a schedule, team and environment, and can therefore supersede each other's
      * one-offs.
      */
-    record Family(JobPolicy.Plan plan, List<Label> scope) {}
+    record ScheduleScope(JobPolicy.ScheduleKey scheduleKey, List<Label> scopeLabels) {}
 }

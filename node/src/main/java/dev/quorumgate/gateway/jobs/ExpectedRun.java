@@ -23,50 +23,50 @@ import java.util.function.Supplier;
  * The next run that a schedule expects, either from a single check or from any of several checks.
  *
  * @param checks the checks whose runs satisfy the schedule
- * @param latest the check that ran last, with the policy that expects the run
- * @param isOwn true if the check is evaluated separately, so that only its runs satisfy the schedule
- * @param since when the schedule took effect, in Unix seconds, or 0 if it has always applied
+ * @param latestCheck the check that ran last, with the policy that expects the run
+ * @param isPerCheck true if the check is evaluated separately, so that only its runs satisfy the schedule
+ * @param sinceSeconds when the schedule took effect, in Unix seconds, or 0 if it has always applied
  */
 record ExpectedRun(
         List<CheckRuns> checks,
-        CheckRuns latest,
-        boolean isOwn,
+        CheckRuns latestCheck,
+        boolean isPerCheck,
         Supplier<Optional<Schedule>> schedule,
         DueTime due,
-        long since) {
+        long sinceSeconds) {
     /** Returns one expected run for each set of checks that satisfy a schedule together. */
-    static List<ExpectedRun> of(List<CheckRuns> checks, JobSnapshot job, Instant now, boolean isWholeJob) {
-        Map<JobPolicy.Plan, List<CheckRuns>> byPlan = new LinkedHashMap<>();
-        List<CheckRuns> learning = new ArrayList<>();
+    static List<ExpectedRun> findAll(List<CheckRuns> checks, JobSnapshot job, Instant now, boolean isWholeJob) {
+        Map<JobPolicy.ScheduleKey, List<CheckRuns>> bySchedule = new LinkedHashMap<>();
+        List<CheckRuns> unscheduled = new ArrayList<>();
         for (CheckRuns check : checks) {
-if (check.policy().isLearned()) {
-learning.add(check);
+if (check.policy().usesLearnedInterval()) {
+unscheduled.add(check);
 } else {
-byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()).add(check);
+bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>()).add(check);
 }
 }
-        List<ExpectedRun> all = new ArrayList<>();
-        byPlan.values().forEach(sameSchedule -> all.addAll(findForSchedule(sameSchedule, job, now)));
-        learning.removeIf(check -> !check.check().exists());
-        if (!learning.isEmpty()) {
-            all.addAll(learned(learning, job, isWholeJob && all.isEmpty(), now));
+        List<ExpectedRun> expectedRuns = new ArrayList<>();
+        bySchedule.values().forEach(sameSchedule -> expectedRuns.addAll(findForSchedule(sameSchedule, job, now)));
+        unscheduled.removeIf(check -> !check.check().exists());
+        if (!unscheduled.isEmpty()) {
+            expectedRuns.addAll(fromLearnedInterval(unscheduled, job, isWholeJob && expectedRuns.isEmpty(), now));
         }
-        return all;
+        return expectedRuns;
     }
 
     /** Returns the expected runs of checks that have the same declared schedule. */
     private static List<ExpectedRun> findForSchedule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
-        List<CheckRuns> separate = checks.stream().filter(ExpectedRun::isJudgedAlone).toList();
+        List<CheckRuns> separate = checks.stream().filter(ExpectedRun::isEvaluatedSeparately).toList();
         List<ExpectedRun> runs = new ArrayList<>();
-        separate.forEach(check -> stated(List.of(check), /* isOwn= */ true).ifPresent(runs::add));
-        Optional<ExpectedRun> shared = separate.size() == checks.size() ? Optional.empty() : stated(checks, false);
+        separate.forEach(check -> fromDeclaredSchedule(List.of(check), /* isPerCheck= */ true).ifPresent(runs::add));
+        Optional<ExpectedRun> shared = separate.size() == checks.size() ? Optional.empty() : fromDeclaredSchedule(checks, false);
         if (shared.isEmpty()) {
             return runs;
         }
         boolean hasPerCheckRuns = !runs.isEmpty();
         if (checks.size() > 1 && (hasPerCheckRuns || !shared.get().due.isOverdue(now))) {
-            runs.addAll(withoutRule(checks, job, now));
-            CheckRuns.byFamily(checks).forEach((family, peers) -> runs.addAll(leftBehind(family, peers, now)));
+            runs.addAll(findMissedIgnoringRule(checks, job, now));
+            CheckRuns.groupByScheduleScope(checks).forEach((scope, peers) -> runs.addAll(findOverdueOneOffs(scope, peers, now)));
         }
         // With per-check runs, the shared run is overdue only when they are, and needs no separate alert.
         if (!hasPerCheckRuns) {
@@ -79,18 +79,18 @@ byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()).add(chec
      * Returns the overdue runs of checks that have missed a rule's shared schedule while other checks satisfied it.
      * These checks are evaluated as if the rule did not exist.
      */
-    private static List<ExpectedRun> withoutRule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
+    private static List<ExpectedRun> findMissedIgnoringRule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
         IdentityHashMap<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
-        checks.stream().filter(each -> each.policy().isShared()).forEach(each -> {
-            JobPolicy policy = policies.computeIfAbsent(each.policy(), JobPolicy::withoutRule);
-            originals.put(each.with(policy, each.check().stated()), each);
+        checks.stream().filter(candidate -> candidate.policy().hasSharedSchedule()).forEach(candidate -> {
+            JobPolicy policy = policies.computeIfAbsent(candidate.policy(), JobPolicy::withoutRule);
+            originals.put(candidate.withPolicy(policy, candidate.check().pingSettings()), candidate);
         });
         List<ExpectedRun> missed = new ArrayList<>();
-        for (ExpectedRun each : of(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {
-            List<CheckRuns> its = each.checks.stream().map(originals::get).toList();
-            if (each.due.isOverdue(now) && missed(its, now).isPresent()) {
-                missed.add(new ExpectedRun(its, each.latest, each.isOwn, each.schedule, each.due, each.since));
+        for (ExpectedRun candidate : findAll(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {
+            List<CheckRuns> originalChecks = candidate.checks.stream().map(originals::get).toList();
+            if (candidate.due.isOverdue(now) && findMissed(originalChecks, now).isPresent()) {
+                missed.add(new ExpectedRun(originalChecks, candidate.latestCheck, candidate.isPerCheck, candidate.schedule, candidate.due, candidate.sinceSeconds));
             }
         }
         return missed;
@@ -100,33 +100,33 @@ byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()).add(chec
      * Returns the missed runs of the most recent one-offs in a team and environment, or nothing while new single-run
      * groups keep satisfying the schedule.
      */
-    private static List<ExpectedRun> leftBehind(CheckRuns.Family family, List<CheckRuns> checks, Instant now) {
-        List<CheckRuns> once = checks.stream()
+    private static List<ExpectedRun> findOverdueOneOffs(CheckRuns.ScheduleScope scope, List<CheckRuns> checks, Instant now) {
+        List<CheckRuns> singleRunChecks = checks.stream()
                 .filter(check ->
-                        check.isOneOff() || check.hasRunOnce(check.check().latest()))
+                        check.isOneOff() || check.hasRunOnce(check.check().latestGroup()))
                 .toList();
-        long last = once.stream()
-                .mapToLong(check -> check.check().latest().latestNanos())
+        long latestNanos = singleRunChecks.stream()
+                .mapToLong(check -> check.check().latestGroup().lastActivityNanos())
                 .max()
                 .orElse(0);
-        return missed(once, now).stream()
-                .flatMap(any -> once.stream())
-                .filter(check -> last - check.check().latest().latestNanos() < check.gapNanos())
-                .filter(check -> check.family().equals(family)
+        return findMissed(singleRunChecks, now).stream()
+                .flatMap(any -> singleRunChecks.stream())
+                .filter(check -> latestNanos - check.check().latestGroup().lastActivityNanos() < check.runWindowNanos())
+                .filter(check -> check.scheduleScope().equals(scope)
                         && check.isOneOff()
-                        && !check.policy().isShared())
-                .flatMap(check -> missed(List.of(check), now).stream())
+                        && !check.policy().hasSharedSchedule())
+                .flatMap(check -> findMissed(List.of(check), now).stream())
                 .toList();
     }
 
     /** Returns the run that all the given checks have missed, or empty if no run is overdue. */
-    static Optional<ExpectedRun> missed(List<CheckRuns> checks, Instant now) {
-        return checks.isEmpty() ? Optional.empty() : stated(checks, true).filter(each -> each.due.isOverdue(now));
+    static Optional<ExpectedRun> findMissed(List<CheckRuns> checks, Instant now) {
+        return checks.isEmpty() ? Optional.empty() : fromDeclaredSchedule(checks, true).filter(each -> each.due.isOverdue(now));
     }
 
-    private static boolean isJudgedAlone(CheckRuns check) {
-        return !check.policy().isShared()
-                && check.check().latest().presence() != GroupRuns.Presence.AWAITED
+    private static boolean isEvaluatedSeparately(CheckRuns check) {
+        return !check.policy().hasSharedSchedule()
+                && check.check().latestGroup().presence() != GroupRuns.Presence.AWAITED
                 && !check.isOneOff();
     }
 
@@ -134,117 +134,117 @@ byPlan.computeIfAbsent(check.policy().plan(), any -> new ArrayList<>()).add(chec
      * Returns the next run of checks that share a schedule from a rule or ping, or empty if none of the checks is
      * expected to run.
      */
-    static Optional<ExpectedRun> stated(List<CheckRuns> checks, boolean isOwn) {
-        CheckRuns latest = latestOf(checks);
-        JobPolicy policy = latest.policy();
+    static Optional<ExpectedRun> fromDeclaredSchedule(List<CheckRuns> checks, boolean isPerCheck) {
+        CheckRuns latestCheck = mostRecentlyRun(checks);
+        JobPolicy policy = latestCheck.policy();
         boolean exists = false;
-        boolean isAwaited = false;
-        long statedAt = Long.MAX_VALUE;
-        for (CheckRuns each : checks) {
-            exists |= each.check().exists();
-            isAwaited |= each.check().latest().presence() == GroupRuns.Presence.AWAITED;
-            statedAt = Math.min(
-                    statedAt,
-                    each.check().stated().map(Job.Description::sinceNanos).orElse(0L));
+        boolean hasPlaceholder = false;
+        long declaredAtNanos = Long.MAX_VALUE;
+        for (CheckRuns check : checks) {
+            exists |= check.check().exists();
+            hasPlaceholder |= check.check().latestGroup().presence() == GroupRuns.Presence.AWAITED;
+            declaredAtNanos = Math.min(
+                    declaredAtNanos,
+                    check.check().pingSettings().map(Job.DeclaredSettings::sinceNanos).orElse(0L));
         }
         Schedule schedule = policy.schedule().orElse(null);
-        long last = seconds(latest.lastRunNanos());
-        boolean isOfPing = policy.origin() == Job.Origin.PING;
-        long since = 0;
-if (isOfPing) {
-since = seconds(statedAt);
-} else if (schedule instanceof CronSchedule || (isAwaited && last == 0)) {
-since = policy.plan().appliedAt();
+        long lastRunSeconds = toSeconds(latestCheck.lastRunNanos());
+        boolean isFromPing = policy.scheduleOrigin() == Job.Origin.PING;
+        long sinceSeconds = 0;
+if (isFromPing) {
+sinceSeconds = toSeconds(declaredAtNanos);
+} else if (schedule instanceof CronSchedule || (hasPlaceholder && lastRunSeconds == 0)) {
+sinceSeconds = policy.scheduleKey().appliedAtSeconds();
 }
-        long from = isOfPing || isAwaited || last == 0 ? Math.max(last, since) : last;
+        long from = isFromPing || hasPlaceholder || lastRunSeconds == 0 ? Math.max(lastRunSeconds, sinceSeconds) : lastRunSeconds;
         if (schedule == null || !exists || from == 0) {
             return Optional.empty();
         }
-        DueTime due = schedule.after(from);
-        if (due.expected() <= since) {
+        DueTime due = schedule.nextDueTime(from);
+        if (due.expected() <= sinceSeconds) {
             // The crontab may have changed together with the rule, so an earlier run counts for the nearest scheduled
             // time.
-            DueTime following = schedule.after(due.expected());
+            DueTime following = schedule.nextDueTime(due.expected());
             due = 2 * (due.expected() - from) < following.expected() - due.expected() ? following : due;
         }
-        return Optional.of(new ExpectedRun(checks, latest, isOwn, policy::schedule, allowing(due, checks), since));
+        return Optional.of(new ExpectedRun(checks, latestCheck, isPerCheck, policy::schedule, extendDeadline(due, checks), sinceSeconds));
     }
 
     /**
      * Returns the expected runs of checks without a declared schedule. The interval is learned from the whole job's
      * history, so one check can become overdue while the others keep running.
      */
-    private static List<ExpectedRun> learned(List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
-        List<ExpectedRun> all = new ArrayList<>();
-        List<CheckRuns> together = new ArrayList<>();
-        boolean goesOn = job.learnedDue()
+    private static List<ExpectedRun> fromLearnedInterval(List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
+        List<ExpectedRun> expectedRuns = new ArrayList<>();
+        List<CheckRuns> jobWideChecks = new ArrayList<>();
+        boolean isJobActive = job.learnedDueTime()
                 .filter(due -> !isWholeJob || !due.isOverdue(now))
                 .isPresent();
         for (CheckRuns check : checks) {
-            byOwnHistory(check)
-                    .or(() -> goesOn && job.checks().size() > 1 ? behindItsJob(check, job, now) : Optional.empty())
-                    .ifPresentOrElse(all::add, () -> together.add(check));
+            fromGroupHistory(check)
+                    .or(() -> isJobActive && job.checks().size() > 1 ? findMissedInActiveJob(check, job, now) : Optional.empty())
+                    .ifPresentOrElse(expectedRuns::add, () -> jobWideChecks.add(check));
         }
-        if (isWholeJob && !together.isEmpty()) {
-            job.learnedDue()
-                    .ifPresent(due -> all.add(new ExpectedRun(
-                            together, latestOf(together), false, job.learned(), allowing(due, together), 0)));
+        if (isWholeJob && !jobWideChecks.isEmpty()) {
+            job.learnedDueTime()
+                    .ifPresent(due -> expectedRuns.add(new ExpectedRun(
+                            jobWideChecks, mostRecentlyRun(jobWideChecks), false, job.learnedSchedule(), extendDeadline(due, jobWideChecks), 0)));
         }
-        return all;
+        return expectedRuns;
     }
 
-    private static Optional<ExpectedRun> byOwnHistory(CheckRuns check) {
+    private static Optional<ExpectedRun> fromGroupHistory(CheckRuns check) {
         return check.check()
-                .latest()
+                .latestGroup()
                 .group()
                 .runs()
-                .times()
+                .pushTimes()
                 .filter(any -> check.policy().eachGroup())
                 .flatMap(LearnedSchedule::of)
-                .map(schedule -> own(check, schedule, 0));
+                .map(schedule -> forSingleCheck(check, schedule, 0));
     }
 
     /**
      * Returns the run that a check has missed while the rest of its job keeps running. The check is not overdue until
      * its longest past gap between runs has elapsed.
      */
-    private static Optional<ExpectedRun> behindItsJob(CheckRuns check, JobSnapshot job, Instant now) {
-        if (check.silentAt() > now.getEpochSecond()
+    private static Optional<ExpectedRun> findMissedInActiveJob(CheckRuns check, JobSnapshot job, Instant now) {
+        if (check.overdueAtSeconds() > now.getEpochSecond()
                 || check.isOneOff()
-                || (!check.check().has(GroupRuns.Presence.STORED)
-                        && seconds(check.lastRunNanos() + JobReader.UNEXPECTED_NANOS) < now.getEpochSecond())) {
+                || (!check.check().hasGroupWith(GroupRuns.Presence.STORED)
+                        && toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS) < now.getEpochSecond())) {
             return Optional.empty();
         }
-        Duration pause = Duration.ofSeconds(check.longestPauseSeconds());
-        return job.learned()
+        Duration longestGap = Duration.ofSeconds(check.longestGapSeconds());
+        return job.learnedSchedule()
                 .get()
-                .map(ofJob -> own(
+                .map(jobSchedule -> forSingleCheck(
                         check,
-                        ofJob.interval().multipliedBy(4).compareTo(pause) < 0 ? new IntervalSchedule(pause) : ofJob,
-                        check.silentAt()))
-                .filter(own -> own.due.isOverdue(now));
+                        jobSchedule.interval().multipliedBy(4).compareTo(longestGap) < 0 ? new IntervalSchedule(longestGap) : jobSchedule,
+                        check.overdueAtSeconds()))
+                .filter(expected -> expected.due.isOverdue(now));
     }
 
-    private static ExpectedRun own(CheckRuns check, Schedule schedule, long notBefore) {
-        DueTime due = allowing(schedule.after(seconds(check.lastRunNanos())), List.of(check))
-                .notBefore(notBefore);
+    private static ExpectedRun forSingleCheck(CheckRuns check, Schedule schedule, long notBefore) {
+        DueTime due = extendDeadline(schedule.nextDueTime(toSeconds(check.lastRunNanos())), List.of(check))
+                .extendDeadlineTo(notBefore);
         return new ExpectedRun(List.of(check), check, true, () -> Optional.of(schedule), due, 0);
     }
 
     /** Extends a deadline by the grace period, and by the time left for runs in progress. */
-    private static DueTime allowing(DueTime due, List<CheckRuns> checks) {
-        DueTime later = due.with(latestOf(checks).policy().grace());
+    private static DueTime extendDeadline(DueTime due, List<CheckRuns> checks) {
+        DueTime extended = due.withGrace(mostRecentlyRun(checks).policy().grace());
         for (CheckRuns check : checks) {
-            later = later.notBefore(seconds(check.endsByNanos()));
+            extended = extended.extendDeadlineTo(toSeconds(check.runDeadlineNanos()));
         }
-        return later;
+        return extended;
     }
 
-    private static CheckRuns latestOf(List<CheckRuns> checks) {
+    private static CheckRuns mostRecentlyRun(List<CheckRuns> checks) {
         return Collections.max(checks, Comparator.comparingLong(CheckRuns::lastRunNanos));
     }
 
-    private static long seconds(long nanos) {
+    private static long toSeconds(long nanos) {
         return TimeUnit.NANOSECONDS.toSeconds(nanos);
     }
 }

@@ -24,99 +24,99 @@ import org.jspecify.annotations.Nullable;
  * group, so each tree leaf of the state view caches it until the leaf's groups or the rules change. Adjacent groups
  * with equal policies share one instance.
  *
- * @param stated the settings from the group's pings, including removals of settings, which sampling must not lose
- * @param address the hash of the group's check key, or 0 if the check key equals the grouping key
- * @param isCalm true if the group has no recorded failure, and cannot fail without another push
- * @param metCondition the failure caused by the group's current values, or null if they meet no failure condition
- * @param lastSuccess the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty if
+ * @param pingSettings the settings from the group's pings, including removals of settings, which sampling must not lose
+ * @param checkKeyHash the hash of the group's check key, or 0 if the check key equals the grouping key
+ * @param isFailureFree true if the group has no recorded failure, and cannot fail without another push
+ * @param findConditionFailure the failure caused by the group's current values, or null if they meet no failure condition
+ * @param lastSuccessSeconds the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty if
  *     none is required
  */
 record GroupPolicy(
-        JobPolicy policy,
-        JobSettings stated,
-        long address,
-        boolean isCalm,
+        JobPolicy jobPolicy,
+        JobSettings pingSettings,
+        long checkKeyHash,
+        boolean isFailureFree,
         List<FailureCondition> conditions,
-        @Nullable FailureCause metCondition,
-        Optional<Long> lastSuccess) {
-    private static final GroupPolicy PLAIN =
+        @Nullable FailureCause findConditionFailure,
+        Optional<Long> lastSuccessSeconds) {
+    private static final GroupPolicy DEFAULT =
             new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, true, List.of(), null, Optional.empty());
 
     /**
      * The policies of the groups in one tree leaf, in leaf order.
      *
-     * @param plainUntil the time, in Unix seconds, before which no group in the leaf is failing or overdue, unless its
+     * @param healthyUntilSeconds the time, in Unix seconds, before which no group in the leaf is failing or overdue, unless its
      *     whole job misses the learned interval
      */
-    record OfLeaf(long rulesVersion, List<GroupPolicy> facts, long plainUntil) {}
+    record LeafPolicies(long rulesVersion, List<GroupPolicy> policies, long healthyUntilSeconds) {}
 
-    private static final class Kept {
-        private volatile @Nullable OfLeaf latest;
+    private static final class LeafCache {
+        private volatile @Nullable LeafPolicies latest;
     }
 
-    static OfLeaf of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory rules) {
-        Kept kept = leaf.derived(Kept.class, any -> new Kept());
-        OfLeaf known = kept.latest;
-        if (known == null || known.rulesVersion != rules.version()) {
-            List<GroupPolicy> all = new ArrayList<>(leaf.size());
-            GroupPolicy previous = PLAIN;
-            long plainUntil = Long.MAX_VALUE;
+    static LeafPolicies of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory factory) {
+        LeafCache cache = leaf.computeIfAbsent(LeafCache.class, any -> new LeafCache());
+        LeafPolicies cached = cache.latest;
+        if (cached == null || cached.rulesVersion != factory.rulesVersion()) {
+            List<GroupPolicy> policies = new ArrayList<>(leaf.size());
+            GroupPolicy previous = DEFAULT;
+            long healthyUntilSeconds = Long.MAX_VALUE;
             for (int i = 0; i < leaf.size(); i++) {
-                GroupPolicy facts = of(leaf.value(i), rules);
-                previous = Objects.equals(facts, previous) ? previous : facts;
-                all.add(previous);
-                plainUntil = Objects.equals(previous, PLAIN)
+                GroupPolicy current = of(leaf.value(i), factory);
+                previous = Objects.equals(current, previous) ? previous : current;
+                policies.add(previous);
+                healthyUntilSeconds = Objects.equals(previous, DEFAULT)
                         ? Math.min(
-                                plainUntil,
-                                OverduePrefilter.overdueAt(leaf.value(i).pace()))
+                                healthyUntilSeconds,
+                                OverduePrefilter.overdueAtSeconds(leaf.value(i).runIntervals()))
                         : 0;
             }
-            known = new OfLeaf(rules.version(), all, plainUntil);
-            kept.latest = known;
+            cached = new LeafPolicies(factory.rulesVersion(), policies, healthyUntilSeconds);
+            cache.latest = cached;
         }
-        return known;
+        return cached;
     }
 
-    static GroupPolicy of(Group group, JobPolicyFactory rules) {
+    static GroupPolicy of(Group group, JobPolicyFactory factory) {
         GroupingKey key = group.key();
-        JobPolicy policy = rules.policyOf(group);
-        GroupingKey address = CheckKey.of(key, policy).labels();
-        if (!rules.judgesAny() && group.runs().isEmpty() && group.isLastPushSuccessful() && address.equals(key)) {
-            return PLAIN;
+        JobPolicy jobPolicy = factory.policyOf(group);
+        GroupingKey checkKey = CheckKey.of(key, jobPolicy).labels();
+        if (!factory.hasJobRules() && group.runs().isEmpty() && group.isLastPushSuccessful() && checkKey.equals(key)) {
+            return DEFAULT;
         }
-        List<FailureCondition> conditions = rules.document().conditionsOf(key, SelectorMatcher.DIRECT);
-        FailureCause met = conditions.isEmpty()
+        List<FailureCondition> conditions = factory.rules().failureConditionsOf(key, SelectorMatcher.DIRECT);
+        FailureCause failure = conditions.isEmpty()
                 ? null
-                : metCondition(group, conditions, rules.document()).orElse(null);
-        Optional<String> gauge = rules.first(key, Rule::lastSuccess);
-        Optional<Long> lastSuccess = gauge.isEmpty() ? Optional.empty() : LastSuccess.of(group, gauge.get());
+                : findConditionFailure(group, conditions, factory.rules()).orElse(null);
+        Optional<String> gauge = factory.findRuleSetting(key, Rule::lastSuccess);
+        Optional<Long> lastSuccessSeconds = gauge.isEmpty() ? Optional.empty() : LastSuccess.readSeconds(group, gauge.get());
         return new GroupPolicy(
-                policy,
+                jobPolicy,
                 group.runs().settings(),
-                address.equals(key) ? 0 : address.hash64(),
-                met == null && lastSuccess.isEmpty() && GroupRuns.areAllGood(group),
+                checkKey.equals(key) ? 0 : checkKey.hash64(),
+                failure == null && lastSuccessSeconds.isEmpty() && GroupRuns.hasOnlySuccesses(group),
                 conditions,
-                met,
-                lastSuccess);
+                failure,
+                lastSuccessSeconds);
     }
 
     /**
      * Returns whether both policies have the same settings. For failure-free groups of one check, this is a faster
      * {@code equals}.
      */
-    boolean hasSettingsOf(GroupPolicy other) {
-        return Objects.equals(policy, other.policy)
-                && Objects.equals(stated, other.stated)
+    boolean hasSameSettings(GroupPolicy other) {
+        return Objects.equals(jobPolicy, other.jobPolicy)
+                && Objects.equals(pingSettings, other.pingSettings)
                 && Objects.equals(conditions, other.conditions);
     }
 
-    GroupPolicy withoutAddress() {
-        return address == 0 ? this : new GroupPolicy(policy, stated, 0, isCalm, conditions, metCondition, lastSuccess);
+    GroupPolicy withoutCheckKeyHash() {
+        return checkKeyHash == 0 ? this : new GroupPolicy(jobPolicy, pingSettings, 0, isFailureFree, conditions, findConditionFailure, lastSuccessSeconds);
     }
 
-    private static @Nullable GroupFamily familyOf(Group group, FailureCondition condition) {
-        GroupFamily plain = group.families().get(condition.metric());
-        return plain != null ? plain : group.families().get(condition.distribution());
+    private static @Nullable GroupFamily findTestedFamily(Group group, FailureCondition condition) {
+        GroupFamily exactMatch = group.families().get(condition.metric());
+        return exactMatch != null ? exactMatch : group.families().get(condition.distributionName());
     }
 
     /**
@@ -124,23 +124,23 @@ record GroupPolicy(
      * new rule takes effect immediately. For a total or a removed metric, uses the result recorded at the last push
      * instead.
      */
-    private static Optional<FailureCause> metCondition(Group group, List<FailureCondition> conditions, Rules rules) {
-        boolean isSum = group.isSum(rules);
+    private static Optional<FailureCause> findConditionFailure(Group group, List<FailureCondition> conditions, Rules rules) {
+        boolean isAggregated = group.isAggregated(rules);
         Optional<FailureCause> recorded = group.runs()
-                .problem()
+                .lastPushFailure()
                 .filter(run -> run.kind() == Run.Kind.CONDITION_MET
                         && conditions.stream()
                                 .anyMatch(condition -> condition.text().equals(run.detail())
-                                        && (isSum || familyOf(group, condition) == null)))
+                                        && (isAggregated || findTestedFamily(group, condition) == null)))
                 .map(run -> FailureCause.of(group.key(), run, ""));
-        if (isSum || recorded.isPresent()) {
+        if (isAggregated || recorded.isPresent()) {
             return recorded;
         }
         return conditions.stream()
-                .flatMap(condition -> Stream.ofNullable(familyOf(group, condition))
-                        .flatMap(held -> condition
-                                .firstIn(held.family())
-                                .map(match -> FailureCause.of(group.key(), match, held.pushedAtNanos()))
+                .flatMap(condition -> Stream.ofNullable(findTestedFamily(group, condition))
+                        .flatMap(stored -> condition
+                                .findFirstMatch(stored.family())
+                                .map(match -> FailureCause.of(group.key(), match, stored.pushedAtNanos()))
                                 .stream()))
                 .findFirst();
     }

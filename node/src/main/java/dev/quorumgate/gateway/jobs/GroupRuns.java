@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * The runs of one group, whether the group is stored, expired or deleted. Converts the group's recorded pings, pushes
  * and OTLP processes into {@link RunResult}s. Times are Unix nanoseconds.
  *
- * @param latestNanos the time of the group's last run, start ping or rejected push
+ * @param lastActivityNanos the time of the group's last run, start ping or rejected push
  */
-record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestNanos) {
-    static final Comparator<GroupRuns> OLDEST_FIRST = (one, other) -> one.latestNanos != other.latestNanos
-            ? Long.compare(one.latestNanos, other.latestNanos)
-            : one.key().compareTo(other.key());
+record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long lastActivityNanos) {
+    static final Comparator<GroupRuns> OLDEST_FIRST = (left, right) -> left.lastActivityNanos != right.lastActivityNanos
+            ? Long.compare(left.lastActivityNanos, right.lastActivityNanos)
+            : left.key().compareTo(right.key());
 
     enum Presence {
         STORED,
@@ -38,20 +38,20 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
         AWAITED
     }
 
-    GroupRuns(Group group, Presence presence, GroupPolicy facts) {
-        this(group, presence, facts, latestNanosOf(group));
+    GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy) {
+        this(group, presence, groupPolicy, lastActivityNanosOf(group));
     }
 
-    static boolean areAllGood(Group group) {
+    static boolean hasOnlySuccesses(Group group) {
         RunHistory runs = group.runs();
         return group.isLastPushSuccessful()
-                && runs.pings().open().isEmpty()
-                && areGood(runs.pings().ended())
-                && areGood(runs.pushes())
-                && areGood(runs.processes().runs());
+                && runs.pings().openStarts().isEmpty()
+                && areAllSuccessful(runs.pings().finishedRuns())
+                && areAllSuccessful(runs.pushes())
+                && areAllSuccessful(runs.processes().runs());
     }
 
-    private static boolean areGood(List<Run> runs) {
+    private static boolean areAllSuccessful(List<Run> runs) {
         return runs.isEmpty() || runs.stream().noneMatch(Run::isFailure);
     }
 
@@ -60,34 +60,34 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
      * has never run.
      */
     static long firstRunNanos(Group group) {
-        List<Run> pings = group.runs().pings().ended();
+        List<Run> pings = group.runs().pings().finishedRuns();
         long first =
-                group.pace().isEmpty() ? group.lastRunNanos() : group.pace().firstNanos();
+                group.runIntervals().isEmpty() ? group.lastRunNanos() : group.runIntervals().firstNanos();
         if (!pings.isEmpty()) {
             return Math.min(first, pings.get(0).timeNanos());
         }
-        boolean isUnknown = group.pace().isEmpty()
-                && group.pushSequence() > group.since()
-                && group.runs().pings().open().isEmpty();
+        boolean isUnknown = group.runIntervals().isEmpty()
+                && group.pushSequence() > group.createdSequence()
+                && group.runs().pings().openStarts().isEmpty();
         return isUnknown ? Math.min(first, 1) : first;
     }
 
     /** Returns false if the group has certainly run at most once, given the minimum time between two runs. */
-    static boolean mayHaveRepeated(Group group, long gapNanos) {
-        return group.lastRunNanos() - firstRunNanos(group) >= gapNanos;
+    static boolean mayHaveMultipleRuns(Group group, long runWindowNanos) {
+        return group.lastRunNanos() - firstRunNanos(group) >= runWindowNanos;
     }
 
     GroupingKey key() {
         return group.key();
     }
 
-    private static long latestNanosOf(Group group) {
-        List<PingHistory.Start> open = group.runs().pings().open();
+    private static long lastActivityNanosOf(Group group) {
+        List<PingHistory.Start> openStarts = group.runs().pings().openStarts();
         List<Run> pushes = group.runs().pushes();
         return Math.max(
                 Math.max(group.lastRunNanos(), group.failure().timeNanos()),
                 Math.max(
-                        open.isEmpty() ? 0 : open.get(open.size() - 1).timeNanos(),
+                        openStarts.isEmpty() ? 0 : openStarts.get(openStarts.size() - 1).timeNanos(),
                         pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos()));
     }
 
@@ -97,14 +97,14 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
 
     /** Returns the time of the last success recorded in this group, or 0 if there is none. */
     long lastSuccessNanos() {
-        if (facts.lastSuccess().isPresent()) {
-            return TimeUnit.SECONDS.toNanos(facts.lastSuccess().get());
+        if (groupPolicy.lastSuccessSeconds().isPresent()) {
+            return TimeUnit.SECONDS.toNanos(groupPolicy.lastSuccessSeconds().get());
         }
-        if (facts.metCondition() != null) {
+        if (groupPolicy.findConditionFailure() != null) {
             return 0;
         }
-        List<Run> runs = pings().ended().isEmpty() ? group.runs().processes().runs() : pings().ended();
-        if (facts.isCalm() || (runs.isEmpty() && pings().open().isEmpty())) {
+        List<Run> runs = pings().finishedRuns().isEmpty() ? group.runs().processes().runs() : pings().finishedRuns();
+        if (groupPolicy.isFailureFree() || (runs.isEmpty() && pings().openStarts().isEmpty())) {
             return group.lastRunNanos();
         }
         // The gauge keeps the time after the run has been evicted from the history.
@@ -113,17 +113,17 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
                 .mapToLong(Run::timeNanos)
                 .max()
                 .orElseGet(() -> TimeUnit.SECONDS.toNanos(
-                        LastSuccess.of(group, RunFamilies.SUCCESS.metricName()).orElse(0L)));
+                        LastSuccess.readSeconds(group, RunFamilies.SUCCESS.metricName()).orElse(0L)));
     }
 
     /**
      * Returns when the group's last OTLP process is considered to have exited, or 0 if no process has a known start
      * time.
      */
-    long exportsUntilNanos() {
+    long lastProcessExitNanos() {
         long until = 0;
         for (Run run : group.runs().processes().runs()) {
-            until = run.startNanos() == 0 ? until : Math.max(until, ProcessHistory.silentAt(run));
+            until = run.startNanos() == 0 ? until : Math.max(until, ProcessHistory.inactiveAtNanos(run));
         }
         return until;
     }
@@ -131,14 +131,14 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
     /**
      * Returns the time before which runs have been evicted from the group's history, or 0 if the history is complete.
      */
-    long horizonNanos() {
+    long evictedBeforeNanos() {
         return Stream.of(
-                        pings().ended(),
+                        pings().finishedRuns(),
                         group.runs().pushes(),
                         group.runs().processes().runs())
-                .filter(runs -> runs.size() == RunHistory.KEPT)
-                .mapToLong(runs -> runs.get(0).isOfProcess()
-                        ? runs.get(0).beginNanos()
+                .filter(runs -> runs.size() == RunHistory.RUNS_MAX)
+                .mapToLong(runs -> runs.get(0).isExport()
+                        ? runs.get(0).startOrEndNanos()
                         : runs.get(0).timeNanos())
                 .max()
                 .orElse(0);
@@ -148,98 +148,98 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
      * Returns the results of the group's finished runs. An OTLP process whose counters are still too low has no result
      * until it stops exporting.
      */
-    List<RunResult> reports(long nowNanos) {
-        List<RunResult> reports = new ArrayList<>();
+    List<RunResult> collectResults(long nowNanos) {
+        List<RunResult> results = new ArrayList<>();
         if (presence == Presence.AWAITED) {
-            return reports;
+            return results;
         }
-        long lastFailure = 0;
-        for (Run run : pings().ended()) {
-            lastFailure = run.isFailure() ? run.timeNanos() : lastFailure;
+        long lastFailureNanos = 0;
+        for (Run run : pings().finishedRuns()) {
+            lastFailureNanos = run.isFailure() ? run.timeNanos() : lastFailureNanos;
         }
-        for (Run run : pings().ended()) {
-            reports.add(
-                    report(RunResult.Source.PING, run, run.timeNanos() == lastFailure ? pings().output() : "", true));
+        for (Run run : pings().finishedRuns()) {
+            results.add(
+                    createResult(RunResult.Source.PING, run, run.timeNanos() == lastFailureNanos ? pings().output() : "", true));
         }
         for (Run run : group.runs().processes().runs()) {
-            if (!ProcessHistory.isOpen(run, nowNanos)) {
-                reports.add(report(
+            if (!ProcessHistory.isResultPending(run, nowNanos)) {
+                results.add(createResult(
                         RunResult.Source.PROCESS,
                         run,
                         "",
-                        facts.conditions().stream()
+                        groupPolicy.conditions().stream()
                                 .anyMatch(condition -> condition.text().equals(run.detail()))));
             }
         }
-        addPushes(reports);
-        return reports;
+        addPushResults(results);
+        return results;
     }
 
     /**
      * Adds the results of the group's pushes. The history records only failures and recoveries, so the last push's
      * result is derived from the group's current state.
      */
-    private void addPushes(List<RunResult> reports) {
+    private void addPushResults(List<RunResult> results) {
         List<Run> pushes = group.runs().pushes();
-        Run problem = group.runs().problem().orElse(null);
+        Run problem = group.runs().lastPushFailure().orElse(null);
         for (Run run : pushes.subList(0, pushes.size() - (problem == null ? 0 : 1))) {
-            FailureCause fault = run.isFailure() ? FailureCause.of(key(), run, "") : null;
-            boolean isRefusal = fault != null && fault.cause() == FailureCause.Cause.REFUSED;
-            reports.add(ofPush(RunResult.Source.REFUSAL, run.timeNanos(), isRefusal ? fault : null));
+            FailureCause failure = run.isFailure() ? FailureCause.of(key(), run, "") : null;
+            boolean isRefusal = failure != null && failure.cause() == FailureCause.Cause.REFUSED;
+            results.add(createPushResult(RunResult.Source.REFUSAL, run.timeNanos(), isRefusal ? failure : null));
             if (!isRefusal) {
-                reports.add(ofPush(RunResult.Source.CONDITION, run.timeNanos(), fault));
+                results.add(createPushResult(RunResult.Source.CONDITION, run.timeNanos(), failure));
             }
         }
-        long recorded = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
-        long accepted = pings().ended().isEmpty() ? group.lastRunNanos() : group.metricsPushNanos();
-        FailureCause refusal = refusal(problem);
-        if (refusal != null || problem != null || accepted > recorded) {
-            reports.add(ofPush(
+        long lastRecordedNanos = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
+        long lastAcceptedNanos = pings().finishedRuns().isEmpty() ? group.lastRunNanos() : group.metricsPushNanos();
+        FailureCause refusal = findRefusal(problem);
+        if (refusal != null || problem != null || lastAcceptedNanos > lastRecordedNanos) {
+            results.add(createPushResult(
                     RunResult.Source.REFUSAL,
-                    Math.max(recorded, refusal == null ? accepted : refusal.timeNanos()),
+                    Math.max(lastRecordedNanos, refusal == null ? lastAcceptedNanos : refusal.timeNanos()),
                     refusal));
         }
-        FailureCause met = facts.metCondition();
-        if (met != null) {
-            reports.add(ofPush(RunResult.Source.CONDITION, Math.max(recorded, met.timeNanos()), met));
+        FailureCause conditionFailure = groupPolicy.findConditionFailure();
+        if (conditionFailure != null) {
+            results.add(createPushResult(RunResult.Source.CONDITION, Math.max(lastRecordedNanos, conditionFailure.timeNanos()), conditionFailure));
         } else if (problem != null && problem.kind() == Run.Kind.CONDITION_MET) {
             // The rule has changed, which also clears the earlier failures.
-            reports.add(report(RunResult.Source.CONDITION, problem, "", false));
-            reports.replaceAll(each -> each.source() == RunResult.Source.CONDITION && each.isFailure()
-                    ? new RunResult(each.source(), key(), 0, each.timeNanos(), "", each.fault(), false)
+            results.add(createResult(RunResult.Source.CONDITION, problem, "", false));
+            results.replaceAll(each -> each.source() == RunResult.Source.CONDITION && each.isFailure()
+                    ? new RunResult(each.source(), key(), 0, each.timeNanos(), "", each.failure(), false)
                     : each);
-        } else if (accepted > recorded && group.runs().processes().runs().isEmpty()) {
-            reports.add(ofPush(RunResult.Source.CONDITION, accepted, null));
+        } else if (lastAcceptedNanos > lastRecordedNanos && group.runs().processes().runs().isEmpty()) {
+            results.add(createPushResult(RunResult.Source.CONDITION, lastAcceptedNanos, null));
         }
     }
 
-    private @Nullable FailureCause refusal(@Nullable Run problem) {
-        FailureCause ofGroup = group.isLastPushSuccessful() ? null : FailureCause.of(key(), group.failure());
+    private @Nullable FailureCause findRefusal(@Nullable Run problem) {
+        FailureCause groupFailure = group.isLastPushSuccessful() ? null : FailureCause.of(key(), group.failure());
         if (problem == null || problem.kind() == Run.Kind.CONDITION_MET) {
-            return ofGroup;
+            return groupFailure;
         }
         // Only the group stores the reason for a partially rejected export.
         return problem.detail().isEmpty() && group.failure().timeNanos() != 0
                 ? FailureCause.of(key(), group.failure())
-                : FailureCause.later(ofGroup, FailureCause.of(key(), problem, ""));
+                : FailureCause.mostRecent(groupFailure, FailureCause.of(key(), problem, ""));
     }
 
     /** Creates the result of a push. A push between a start ping and its end ping gets that run's start time. */
-    private RunResult ofPush(RunResult.Source source, long timeNanos, @Nullable FailureCause fault) {
+    private RunResult createPushResult(RunResult.Source source, long timeNanos, @Nullable FailureCause failure) {
         long start = 0;
-        for (Run run : pings().ended()) {
-            start = run.beginNanos() <= timeNanos && timeNanos <= run.timeNanos() ? run.startNanos() : start;
+        for (Run run : pings().finishedRuns()) {
+            start = run.startOrEndNanos() <= timeNanos && timeNanos <= run.timeNanos() ? run.startNanos() : start;
         }
-        return report(source, start, timeNanos, "", fault);
+        return createResult(source, start, timeNanos, "", failure);
     }
 
-    RunResult report(
-            RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause fault) {
+    RunResult createResult(
+            RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause failure) {
         return new RunResult(
-                source, key(), startNanos, timeNanos, host, fault, fault == null || presence != Presence.DELETED);
+                source, key(), startNanos, timeNanos, host, failure, failure == null || presence != Presence.DELETED);
     }
 
-    private RunResult report(RunResult.Source source, Run run, String output, boolean isStillAFailure) {
+    private RunResult createResult(RunResult.Source source, Run run, String output, boolean isFailureActive) {
         return new RunResult(
                 source,
                 key(),
@@ -247,6 +247,6 @@ record GroupRuns(Group group, Presence presence, GroupPolicy facts, long latestN
                 run.timeNanos(),
                 run.host(),
                 run.isFailure() ? FailureCause.of(key(), run, output) : null,
-                !run.isFailure() || (isStillAFailure && presence != Presence.DELETED));
+                !run.isFailure() || (isFailureActive && presence != Presence.DELETED));
     }
 }

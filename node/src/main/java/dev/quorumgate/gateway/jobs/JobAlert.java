@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record JobAlert(
         long id, SortedMap<String, String> labels, String cause, String reason, Instant since, int rank) {
-    static final int EACH_JOB_MAX = 100;
+    static final int ALERTS_PER_JOB_MAX = 100;
 
     private static final String OVERDUE = "overdue";
     private static final int REASON_LENGTH_MAX = 300;
@@ -33,52 +33,52 @@ public record JobAlert(
     /**
      * A failure, flapping check or missed run from which an alert is built.
      *
-     * @param address the labels that identify the problem for as long as it lasts
-     * @param where the labels to show in the alert's reason
+     * @param key the labels that identify the problem for as long as it lasts
+     * @param locationLabels the labels to show in the alert's reason
      */
     private record Problem(
-            GroupingKey address, CheckRuns check, List<Label> where, String cause, String reason, Instant since) {}
+            GroupingKey key, CheckRuns check, List<Label> locationLabels, String cause, String reason, Instant since) {}
 
-    static List<JobAlert> of(JobEvaluation verdict) {
+    static List<JobAlert> of(JobEvaluation evaluation) {
         List<Problem> problems = new ArrayList<>();
-        for (CheckRuns check : verdict.checks()) {
-            GroupingKey address = check.check().key().labels();
-            verdict.failureOf(check)
-                    .map(ActiveFailures.Failure::fault)
-                    .ifPresent(fault -> problems.add(new Problem(
-                            address,
+        for (CheckRuns check : evaluation.checks()) {
+            GroupingKey key = check.check().key().labels();
+            evaluation.failureOf(check)
+                    .map(ActiveFailures.Failure::cause)
+                    .ifPresent(failure -> problems.add(new Problem(
+                            key,
                             check,
-                            placeOf(fault),
-                            fault.cause().word(),
-                            fault.reason(),
-                            Instant.ofEpochSecond(0, fault.timeNanos()))));
-            verdict.flakinessOf(check)
+                            groupAndHostLabels(failure),
+                            failure.cause().lowerCaseName(),
+                            failure.reason(),
+                            Instant.ofEpochSecond(0, failure.timeNanos()))));
+            evaluation.detectFlapping(check)
                     .ifPresent(flaky -> problems.add(
-                            new Problem(address, check, address.labels(), "flaky", flaky.reason(), verdict.now())));
+                            new Problem(key, check, key.labels(), "flaky", flaky.reason(), evaluation.now())));
         }
-        for (ExpectedRun each : verdict.missing()) {
+        for (ExpectedRun missed : evaluation.missedRuns()) {
             // Any of the checks could have satisfied the schedule, so the alert has only their common labels.
-            List<Label> shared =
-                    new ArrayList<>(each.latest().check().key().labels().labels());
-            each.checks()
+            List<Label> commonLabels =
+                    new ArrayList<>(missed.latestCheck().check().key().labels().labels());
+            missed.checks()
                     .forEach(check ->
-                            shared.retainAll(check.check().key().labels().labels()));
+                            commonLabels.retainAll(check.check().key().labels().labels()));
             problems.add(new Problem(
-                    GroupingKey.of(shared),
-                    each.latest(),
-                    shared,
+                    GroupingKey.of(commonLabels),
+                    missed.latestCheck(),
+                    commonLabels,
                     OVERDUE,
-                    "a run was due at " + each.due().expectedAt(),
-                    each.due().overdueAt()));
+                    "a run was due at " + missed.due().expectedAt(),
+                    missed.due().overdueAt()));
         }
         // Sorting by key keeps the same alerts firing while a large fleet fails repeatedly. Learned-interval alerts
         // come last, so they evict no other alert.
-        problems.sort(Comparator.comparing(JobAlert::isGuess)
-                .thenComparing(Problem::address)
+        problems.sort(Comparator.comparing(JobAlert::isFromLearnedInterval)
+                .thenComparing(Problem::key)
                 .thenComparing(Problem::since));
         Map<Long, JobAlert> alerts = new LinkedHashMap<>();
-        for (int i = 0; i < problems.size() && alerts.size() < EACH_JOB_MAX; i++) {
-            JobAlert alert = of(problems.get(i), verdict.facts().rules(), alerts.size());
+        for (int i = 0; i < problems.size() && alerts.size() < ALERTS_PER_JOB_MAX; i++) {
+            JobAlert alert = of(problems.get(i), evaluation.snapshot().rules(), alerts.size());
             alerts.putIfAbsent(alert.id, alert);
         }
         return List.copyOf(alerts.values());
@@ -86,36 +86,36 @@ public record JobAlert(
 
     private static JobAlert of(Problem problem, Rules rules, int rank) {
         Check check = problem.check.check();
-        List<Label> where = problem.where.stream()
+        List<Label> locationLabels = problem.locationLabels.stream()
                 .filter(label ->
                         !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
                 .toList();
-        String reason = Utf16.cut(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
-                + (where.isEmpty() ? "" : " on " + Utf16.cut(Label.format(where), REASON_LENGTH_MAX));
-        List<Label> routed = check.lastingLabels();
-        routed.retainAll(problem.address.labels());
-        SortedMap<String, String> labels = AlertLabels.of(routed, check.latest().key(), rules, isGuess(problem));
-        long id = Hash64.mix(problem.address.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
+        String reason = Utf16.truncate(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
+                + (locationLabels.isEmpty() ? "" : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX));
+        List<Label> routingLabels = check.stableLabels();
+        routingLabels.retainAll(problem.key.labels());
+        SortedMap<String, String> labels = AlertLabels.of(routingLabels, check.latestGroup().key(), rules, isFromLearnedInterval(problem));
+        long id = Hash64.mix(problem.key.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
         // Hosts under two different rules may have only the job label in common, but need distinct alert IDs.
         return new JobAlert(
-                problem.address.equals(check.key().labels())
+                problem.key.equals(check.key().labels())
                         ? id
                         : Hash64.mix(
                                 id,
-                                Hash64.of(labels + " " + check.policy().plan().timing())),
+                                Hash64.of(labels + " " + check.policy().scheduleKey().spec())),
                 labels,
                 problem.cause,
                 reason,
                 problem.since,
-                isGuess(problem) ? EACH_JOB_MAX + rank : rank);
+                isFromLearnedInterval(problem) ? ALERTS_PER_JOB_MAX + rank : rank);
     }
 
-    private static boolean isGuess(Problem problem) {
-        return problem.cause.equals(OVERDUE) && problem.check.policy().isLearned();
+    private static boolean isFromLearnedInterval(Problem problem) {
+        return problem.cause.equals(OVERDUE) && problem.check.policy().usesLearnedInterval();
     }
 
-    private static List<Label> placeOf(FailureCause fault) {
-        return Stream.concat(fault.key().labels().stream(), Stream.of(new Label("host", fault.host())))
+    private static List<Label> groupAndHostLabels(FailureCause failure) {
+        return Stream.concat(failure.key().labels().stream(), Stream.of(new Label("host", failure.host())))
                 .distinct()
                 .toList();
     }

@@ -28,11 +28,11 @@ import java.util.stream.Stream;
  * Converts a {@link JobEvaluation} into the {@link Job} that the web UI, the API and the CLI show.
  *
  * @param trashed the job's groups in the trash, whose runs still appear in the timeline
- * @param seesAll true if the client may see all the job's groups. Otherwise the job's push history is not used, because
+ * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise the job's push history is not used, because
  *     runs of hidden groups would look successful
  */
-record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean seesAll, Predicate<GroupingKey> maySee) {
-    private static final int NAMED_MAX = 20;
+record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean canSeeAllGroups, Predicate<GroupingKey> isVisible) {
+    private static final int LISTED_MAX = 20;
     static final int CHECKS_MAX = 100;
     private static final int REPORTS_MAX = 100;
     private static final int OLDER_GROUPS_MAX = 500;
@@ -40,133 +40,133 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
     /**
      * Builds the description of the job.
      *
-     * @param wanted selects the checks to include, by list position and check key
+     * @param checkFilter selects the checks to include, by list position and check key
      */
-    Job job(BiPredicate<Integer, GroupingKey> wanted) {
-        JobSnapshot facts = verdict.facts();
-        List<CheckRuns> checks = worstFirst();
-        Job.State state = verdict.state();
-        Optional<Job.Expectation> next = verdict.next().flatMap(this::shown);
-        List<PastRun> runs = runs(withTrashed(checksForHistory()), next);
+    Job describeJob(BiPredicate<Integer, GroupingKey> checkFilter) {
+        JobSnapshot snapshot = evaluation.snapshot();
+        List<CheckRuns> checks = sortChecksWorstFirst();
+        Job.State state = evaluation.state();
+        Optional<Job.Expectation> next = evaluation.nextExpectedRun().flatMap(this::toExpectation);
+        List<PastRun> runs = buildJobTimeline(withTrashedGroups(selectTimelineChecks()), next);
         List<Job.CheckState> described = IntStream.range(0, checks.size())
-                .filter(i -> wanted.test(i, checks.get(i).check().key().labels()))
+                .filter(i -> checkFilter.test(i, checks.get(i).check().key().labels()))
                 .mapToObj(checks::get)
-                .map(check -> describe(check, verdict.checks().size() == 1 ? runs : runsOf(check)))
+                .map(check -> describeCheck(check, evaluation.checks().size() == 1 ? runs : buildCheckTimeline(check)))
                 .toList();
-        Optional<FailureCause> failure = verdict.latestFailure();
-        Optional<CheckRuns> decisive =
-                checks.stream().filter(check -> verdict.stateOf(check) == state).findFirst();
+        Optional<FailureCause> failure = evaluation.latestFailure();
+        Optional<CheckRuns> worstCheck =
+                checks.stream().filter(check -> evaluation.stateOf(check) == state).findFirst();
         return new Job(
-                facts.name(),
+                snapshot.name(),
                 state,
-                facts.counts().stored(),
+                snapshot.counts().storedGroups(),
                 (int) checks.stream()
-                        .filter(check -> verdict.failureOf(check).isPresent())
+                        .filter(check -> evaluation.failureOf(check).isPresent())
                         .count(),
-                verdict.lastRunNanos(seesAll),
-                decisive.flatMap(check -> lastSuccessOfJob(check, runs)),
+                evaluation.lastRunNanos(canSeeAllGroups),
+                worstCheck.flatMap(check -> findJobLastSuccess(check, runs)),
                 next,
-                silent(),
+                summarizeOverdueChecks(),
                 failure,
-                failure.filter(fault -> !fault.output().isEmpty()).or(this::lastOutput),
+                failure.filter(cause -> !cause.output().isEmpty()).or(this::findLastFailureOutput),
                 checks.stream().flatMap(check -> check.runningSince().stream()).min(Comparator.naturalOrder()),
                 runs,
-                described.isEmpty() ? List.of() : reports(withTrashed(verdict.checks())),
-                warnings(),
+                described.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(evaluation.checks())),
+                collectLatestWarnings(),
                 checks.stream()
-                        .flatMap(check -> verdict.flakinessOf(check).stream())
-                        .limit(NAMED_MAX)
+                        .flatMap(check -> evaluation.detectFlapping(check).stream())
+                        .limit(LISTED_MAX)
                         .toList(),
                 checks.stream()
-                        .flatMap(check -> stated(check).stream())
-                        .max(Comparator.comparingLong(Job.Description::sinceNanos)),
-                decisive.map(new StateExplanations(verdict)::of).orElse(""),
-                described.isEmpty() ? List.of() : GroupingHints.of(verdict),
-                checks.size() + facts.counts().omitted(),
+                        .flatMap(check -> visiblePingSettings(check).stream())
+                        .max(Comparator.comparingLong(Job.DeclaredSettings::sinceNanos)),
+                worstCheck.map(new StateExplanations(evaluation)::explainState).orElse(""),
+                described.isEmpty() ? List.of() : GroupingHints.of(evaluation),
+                checks.size() + snapshot.counts().omittedChecks(),
                 described);
     }
 
-    private List<CheckRuns> worstFirst() {
+    private List<CheckRuns> sortChecksWorstFirst() {
         Map<CheckRuns, Integer> ranks = new LinkedHashMap<>();
-        verdict.checks().stream()
+        evaluation.checks().stream()
                 .filter(check -> check.check().exists())
                 .forEach(check -> ranks.put(
                         check,
-                        2 * verdict.stateOf(check).rank() - (new StateExplanations(verdict).isSilent(check) ? 1 : 0)));
+                        2 * evaluation.stateOf(check).rank() - (new StateExplanations(evaluation).hasMissedSharedSchedule(check) ? 1 : 0)));
         return ranks.entrySet().stream()
                 .sorted(Map.Entry.<CheckRuns, Integer>comparingByValue()
                         .thenComparingLong(
-                                each -> -each.getKey().check().latest().latestNanos()))
+                                each -> -each.getKey().check().latestGroup().lastActivityNanos()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private Job.CheckState describe(CheckRuns check, List<PastRun> runs) {
-        StateExplanations words = new StateExplanations(verdict);
+    private Job.CheckState describeCheck(CheckRuns check, List<PastRun> runs) {
+        StateExplanations explanations = new StateExplanations(evaluation);
         return new Job.CheckState(
                 check.check().key().labels(),
-                check.check().latest().key(),
-                verdict.stateOf(check),
-                words.of(check),
-                seesAll || !check.check().has(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
-                lastSuccess(check, () -> runs),
-                verdict.expectationOf(check).or(() -> ofItsPlan(check)).flatMap(this::shown),
-                verdict.failureOf(check).map(ActiveFailures.Failure::fault),
-                verdict.flakinessOf(check),
-                words.isSilent(check),
+                check.check().latestGroup().key(),
+                evaluation.stateOf(check),
+                explanations.explainState(check),
+                canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
+                findCheckLastSuccess(check, () -> runs),
+                evaluation.expectedRunOf(check).or(() -> findSharedExpectedRun(check)).flatMap(this::toExpectation),
+                evaluation.failureOf(check).map(ActiveFailures.Failure::cause),
+                evaluation.detectFlapping(check),
+                explanations.hasMissedSharedSchedule(check),
                 check.runningSince(),
                 runs,
-                reports(List.of(check)),
-                stated(check),
-                words.adviceFor(check));
+                collectRecentResults(List.of(check)),
+                visiblePingSettings(check),
+                explanations.suggestSettings(check));
     }
 
     /**
      * Returns the last success of the check that determines the job's state. For a one-off, falls back to the job's
      * runs, because earlier runs belong to other checks.
      */
-    private Optional<Instant> lastSuccessOfJob(CheckRuns decisive, List<PastRun> runs) {
-        boolean isOnlyCheck = verdict.checks().size() == 1;
-        boolean hasPredecessors = isOnlyCheck ? decisive.check().has(GroupRuns.Presence.AWAITED) : decisive.isOneOff();
-        return lastSuccess(decisive, () -> isOnlyCheck ? runs : runsOf(decisive))
-                .or(() -> hasPredecessors ? LastSuccessFinder.lastAmong(runs) : Optional.empty());
+    private Optional<Instant> findJobLastSuccess(CheckRuns worstCheck, List<PastRun> runs) {
+        boolean isOnlyCheck = evaluation.checks().size() == 1;
+        boolean hasPredecessors = isOnlyCheck ? worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED) : worstCheck.isOneOff();
+        return findCheckLastSuccess(worstCheck, () -> isOnlyCheck ? runs : buildCheckTimeline(worstCheck))
+                .or(() -> hasPredecessors ? LastSuccessFinder.findInRuns(runs) : Optional.empty());
     }
 
-    private Optional<Instant> lastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {
-        if (check.check().latest().presence() == GroupRuns.Presence.AWAITED) {
+    private Optional<Instant> findCheckLastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {
+        if (check.check().latestGroup().presence() == GroupRuns.Presence.AWAITED) {
             return Optional.empty();
         }
-        boolean hasJobHistory = seesAll && verdict.checks().size() == 1;
-        return LastSuccessFinder.lastOf(
-                check, () -> hasJobHistory || RunTimeline.historyOf(check).isPresent() ? runs.get() : List.of());
+        boolean hasJobHistory = canSeeAllGroups && evaluation.checks().size() == 1;
+        return LastSuccessFinder.findForCheck(
+                check, () -> hasJobHistory || RunTimeline.pushHistoryOf(check).isPresent() ? runs.get() : List.of());
     }
 
     /** Returns the next expected run for a check whose schedule is satisfied by other checks. */
-    private Optional<ExpectedRun> ofItsPlan(CheckRuns check) {
-        return verdict.expectations().stream()
+    private Optional<ExpectedRun> findSharedExpectedRun(CheckRuns check) {
+        return evaluation.expectedRuns().stream()
                 .limit(CHECKS_MAX)
-                .filter(each -> !check.policy().isLearned()
-                        && each.latest().policy().plan().equals(check.policy().plan()))
+                .filter(each -> !check.policy().usesLearnedInterval()
+                        && each.latestCheck().policy().scheduleKey().equals(check.policy().scheduleKey()))
                 .max(Comparator.comparingLong(each -> each.due().overdue()));
     }
 
-    private Optional<Job.Description> stated(CheckRuns check) {
-        return check.check().stated().filter(known -> maySee.test(known.key()));
+    private Optional<Job.DeclaredSettings> visiblePingSettings(CheckRuns check) {
+        return check.check().pingSettings().filter(settings -> isVisible.test(settings.key()));
     }
 
-    private Optional<Job.Expectation> shown(ExpectedRun expected) {
-        JobPolicy policy = expected.latest().policy();
+    private Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
+        JobPolicy policy = expected.latestCheck().policy();
         return expected.schedule()
                 .get()
                 .map(schedule -> new Job.Expectation(
                         schedule,
                         expected.due(),
                         policy.grace(),
-                        expected.since(),
-                        policy.origin(),
-                        policy.plan().rule(),
+                        expected.sinceSeconds(),
+                        policy.scheduleOrigin(),
+                        policy.scheduleKey().ruleNumber(),
                         policy.graceOrigin(),
-                        verdict.isExplained(expected)));
+                        evaluation.isExplainedByFailure(expected)));
     }
 
     /**
@@ -174,8 +174,8 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
      * duplicate each other's successes, so beyond a budget, a check with several groups is included only if it has
      * failed.
      */
-    private List<CheckRuns> checksForHistory() {
-        List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
+    private List<CheckRuns> selectTimelineChecks() {
+        List<CheckRuns> latestFirst = new ArrayList<>(evaluation.checks());
         latestFirst.sort(Comparator.comparingLong(check -> -check.lastRunNanos()));
         Set<CheckRuns> excess = new HashSet<>();
         int olderGroups = 0;
@@ -185,111 +185,111 @@ record JobDescriber(JobEvaluation verdict, List<GroupRuns> trashed, boolean sees
             }
             olderGroups += check.check().groups().size() - 1;
         }
-        List<CheckRuns> checks = new ArrayList<>(verdict.checks());
-        checks.removeIf(check -> excess.contains(check) && check.isCalm());
-        checks.replaceAll(check -> excess.contains(check) ? check.abridged() : check);
+        List<CheckRuns> checks = new ArrayList<>(evaluation.checks());
+        checks.removeIf(check -> excess.contains(check) && check.isFailureFree());
+        checks.replaceAll(check -> excess.contains(check) ? check.withoutOldSuccesses() : check);
         return checks;
     }
 
-    private List<CheckRuns> withTrashed(List<CheckRuns> checks) {
-        List<CheckRuns> all = new ArrayList<>(checks);
-        trashed.forEach(each -> all.add(new CheckRuns(
-                new Check(new CheckKey(each.key()), each.facts().policy(), Optional.empty(), List.of(each)),
-                verdict.facts(),
-                verdict.now())));
-        return all;
+    private List<CheckRuns> withTrashedGroups(List<CheckRuns> checks) {
+        List<CheckRuns> combined = new ArrayList<>(checks);
+        trashed.forEach(each -> combined.add(new CheckRuns(
+                new Check(new CheckKey(each.key()), each.groupPolicy().jobPolicy(), Optional.empty(), List.of(each)),
+                evaluation.snapshot(),
+                evaluation.now())));
+        return combined;
     }
 
     /**
      * Returns the latest per-group results, plus the latest failures even if many successes are newer. A successful
      * push is omitted if its group also sends pings, which report the same run.
      */
-    private static List<PastRun> reports(List<CheckRuns> checks) {
+    private static List<PastRun> collectRecentResults(List<CheckRuns> checks) {
         TopK<RunResult> latest = new TopK<>(RunResult.OLDEST_FIRST.reversed(), REPORTS_MAX);
-        TopK<RunResult> failures = new TopK<>(RunResult.OLDEST_FIRST.reversed(), NAMED_MAX);
+        TopK<RunResult> failures = new TopK<>(RunResult.OLDEST_FIRST.reversed(), LISTED_MAX);
         for (CheckRuns check : checks) {
-            Set<GroupingKey> pinging = new HashSet<>();
-            check.reports().stream()
+            Set<GroupingKey> keysWithPings = new HashSet<>();
+            check.results().stream()
                     .filter(each -> each.source() == RunResult.Source.PING)
-                    .forEach(each -> pinging.add(each.key()));
-            check.reports().stream()
+                    .forEach(each -> keysWithPings.add(each.key()));
+            check.results().stream()
                     .filter(each -> each.isFailure()
-                            || (pinging.contains(each.key())
+                            || (keysWithPings.contains(each.key())
                                     ? each.source() == RunResult.Source.PING
-                                    : each.source().hasRuns()))
+                                    : each.source().countsAsRun()))
                     .forEach(latest::offer);
-            check.reports().stream().filter(RunResult::isFailure).forEach(failures::offer);
+            check.results().stream().filter(RunResult::isFailure).forEach(failures::offer);
         }
-        List<RunResult> listed = latest.sorted();
-        return Stream.concat(listed.stream(), failures.sorted().stream().filter(each -> !listed.contains(each)))
+        List<RunResult> listed = latest.toSortedList();
+        return Stream.concat(listed.stream(), failures.toSortedList().stream().filter(each -> !listed.contains(each)))
                 .map(List::of)
-                .map(RunTimeline::runOf)
+                .map(RunTimeline::toPastRun)
                 .toList();
     }
 
-    private List<PastRun> runs(List<CheckRuns> all, Optional<Job.Expectation> next) {
-        boolean hasSeveral = verdict.expectations().size() > 1;
-        List<PastRun> runs = new RunTimeline(all, verdict.facts().history().filter(any -> seesAll), next, verdict.now())
-                .ofJob(hasSeveral);
-        return hasSeveral ? MissedRuns.mark(runs, verdict) : runs;
+    private List<PastRun> buildJobTimeline(List<CheckRuns> checks, Optional<Job.Expectation> next) {
+        boolean hasSeveralExpected = evaluation.expectedRuns().size() > 1;
+        List<PastRun> runs = new RunTimeline(checks, evaluation.snapshot().history().filter(any -> canSeeAllGroups), next, evaluation.now())
+                .buildForJob(hasSeveralExpected);
+        return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation) : runs;
     }
 
     /**
      * Builds the run timeline of a single check. A one-off that shares its schedule with other checks shows no missed
      * runs.
      */
-    private List<PastRun> runsOf(CheckRuns check) {
-        Optional<ExpectedRun> expected = verdict.expectationOf(check)
-                .filter(known -> known.checks().size() == 1 || !check.isOneOff())
-                .flatMap(known -> known.checks().size() > 1 && check.policy().isShared()
-                        ? ExpectedRun.stated(List.of(check), true)
-                        : Optional.of(known));
+    private List<PastRun> buildCheckTimeline(CheckRuns check) {
+        Optional<ExpectedRun> expected = evaluation.expectedRunOf(check)
+                .filter(run -> run.checks().size() == 1 || !check.isOneOff())
+                .flatMap(run -> run.checks().size() > 1 && check.policy().hasSharedSchedule()
+                        ? ExpectedRun.fromDeclaredSchedule(List.of(check), true)
+                        : Optional.of(run));
         return new RunTimeline(
-                        List.of(check), RunTimeline.historyOf(check), expected.flatMap(this::shown), verdict.now())
-                .ofCheck();
+                        List.of(check), RunTimeline.pushHistoryOf(check), expected.flatMap(this::toExpectation), evaluation.now())
+                .buildForCheck();
     }
 
-    private Job.SilentGroups silent() {
+    private Job.OverdueChecks summarizeOverdueChecks() {
         // If a job has only one check, the check need not be listed.
-        Predicate<ExpectedRun> isOneOfSeveral = each -> each.isOwn()
-                && (verdict.checks().size() > 1 || each.latest().policy().eachGroup());
-        List<Job.Silent> all = verdict.missing().stream()
+        Predicate<ExpectedRun> isOneOfSeveral = each -> each.isPerCheck()
+                && (evaluation.checks().size() > 1 || each.latestCheck().policy().eachGroup());
+        List<Job.OverdueCheck> overdue = evaluation.missedRuns().stream()
                 .filter(isOneOfSeveral)
-                .map(each -> new Job.Silent(
-                        each.latest().check().key().labels(), each.latest().lastRunNanos()))
-                .sorted(Comparator.comparingLong(Job.Silent::lastRunNanos).thenComparing(Job.Silent::key))
+                .map(each -> new Job.OverdueCheck(
+                        each.latestCheck().check().key().labels(), each.latestCheck().lastRunNanos()))
+                .sorted(Comparator.comparingLong(Job.OverdueCheck::lastRunNanos).thenComparing(Job.OverdueCheck::key))
                 .toList();
-        RelevantGroupSelector.Counts counts = verdict.facts().counts();
-        int judged = verdict.expectations().stream().noneMatch(isOneOfSeveral) ? 0 : verdict.expectedCount();
-        return new Job.SilentGroups(
-                all.isEmpty() ? 0 : all.size() + counts.omittedSilent(),
-                judged,
-                all.stream().limit(NAMED_MAX).toList());
+        RelevantGroupSelector.Counts counts = evaluation.snapshot().counts();
+        int evaluatedCount = evaluation.expectedRuns().stream().noneMatch(isOneOfSeveral) ? 0 : evaluation.expectedCheckCount();
+        return new Job.OverdueChecks(
+                overdue.isEmpty() ? 0 : overdue.size() + counts.omittedOverdue(),
+                evaluatedCount,
+                overdue.stream().limit(LISTED_MAX).toList());
     }
 
-    private Optional<FailureCause> lastOutput() {
-        return verdict.checks().stream()
-                .filter(check -> !check.isCalm())
-                .flatMap(check -> check.abridged().reports().stream())
-                .filter(RunResult::counts)
-                .flatMap(report -> Stream.ofNullable(report.fault()))
-                .filter(fault -> !fault.output().isEmpty() && fault.cause() == FailureCause.Cause.EXIT_CODE)
-                .reduce(FailureCause::later);
+    private Optional<FailureCause> findLastFailureOutput() {
+        return evaluation.checks().stream()
+                .filter(check -> !check.isFailureFree())
+                .flatMap(check -> check.withoutOldSuccesses().results().stream())
+                .filter(RunResult::affectsState)
+                .flatMap(report -> Stream.ofNullable(report.failure()))
+                .filter(cause -> !cause.output().isEmpty() && cause.cause() == FailureCause.Cause.EXIT_CODE)
+                .reduce(FailureCause::mostRecent);
     }
 
     /** Returns the latest warning of each kind. */
-    private List<RunHistory.Warned> warnings() {
-        Map<Warning.Kind, RunHistory.Warned> latest = new EnumMap<>(Warning.Kind.class);
-        verdict.facts().checks().stream()
+    private List<RunHistory.RecordedWarning> collectLatestWarnings() {
+        Map<Warning.Kind, RunHistory.RecordedWarning> latest = new EnumMap<>(Warning.Kind.class);
+        evaluation.snapshot().checks().stream()
                 .flatMap(check -> check.groups().stream())
                 .filter(each ->
                         !each.group().runs().warnings().isEmpty() && each.presence() != GroupRuns.Presence.DELETED)
                 .map(GroupRuns::group)
-                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isOver(group.pushTimeNanos())))
+                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isStale(group.pushTimeNanos())))
                 .forEach(each -> latest.merge(
                         each.warning().kind(),
                         each,
-                        BinaryOperator.maxBy(Comparator.comparingLong(RunHistory.Warned::timeNanos))));
+                        BinaryOperator.maxBy(Comparator.comparingLong(RunHistory.RecordedWarning::timeNanos))));
         return List.copyOf(latest.values());
     }
 }

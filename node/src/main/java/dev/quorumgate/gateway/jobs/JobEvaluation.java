@@ -14,59 +14,59 @@ import java.util.Optional;
 
 /** The states (failing, overdue, new or ok) of a job and its checks at a given instant. */
 final class JobEvaluation {
-    private final JobSnapshot facts;
+    private final JobSnapshot snapshot;
     private final Instant now;
     private final List<CheckRuns> checks = new ArrayList<>();
     private final Map<CheckRuns, ActiveFailures.Failure> failures = new LinkedHashMap<>();
-    private final ActiveFailures judge;
-    private final List<ExpectedRun> expectations;
-    private final Map<CheckRuns, ExpectedRun> byCheck = new HashMap<>();
+    private final ActiveFailures activeFailures;
+    private final List<ExpectedRun> expectedRuns;
+    private final Map<CheckRuns, ExpectedRun> expectedRunByCheck = new HashMap<>();
 
-    JobEvaluation(JobSnapshot facts, Instant now) {
-        this.facts = facts;
+    JobEvaluation(JobSnapshot snapshot, Instant now) {
+        this.snapshot = snapshot;
         this.now = now;
-        facts.checks().forEach(check -> checks.add(new CheckRuns(check, facts, now)));
-        followLatestBuilds();
-        this.judge = new ActiveFailures(checks);
-        checks.forEach(check -> judge.of(check).ifPresent(failure -> failures.put(check, failure)));
-        this.expectations = ExpectedRun.of(checks, facts, now, /* isWholeJob= */ true);
-        expectations.forEach(
-                expectation -> expectation.checks().forEach(check -> byCheck.putIfAbsent(check, expectation)));
+        snapshot.checks().forEach(check -> checks.add(new CheckRuns(check, snapshot, now)));
+        inheritLatestBuildSchedule();
+        this.activeFailures = new ActiveFailures(checks);
+        checks.forEach(check -> activeFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
+        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, now, /* isWholeJob= */ true);
+        expectedRuns.forEach(
+                expectedRun -> expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
     }
 
     /**
      * Makes older one-off builds inherit the schedule of their pipeline's latest build. A build whose number is not a
      * wildcard never declares a schedule again, and nothing would satisfy its old schedule.
      */
-    private void followLatestBuilds() {
-        Map<List<Label>, Check> latest = new HashMap<>();
+    private void inheritLatestBuildSchedule() {
+        Map<List<Label>, Check> latestByPipeline = new HashMap<>();
         checks.stream()
-                .filter(each -> checks.size() > 1 && each.check().stated().isPresent())
-                .sorted(Comparator.comparingLong(each -> each.check().latest().latestNanos()))
-                .forEach(each -> each.pipeline().ifPresent(labels -> latest.put(labels, each.check())));
-        checks.replaceAll(each -> latest.isEmpty()
+                .filter(each -> checks.size() > 1 && each.check().pingSettings().isPresent())
+                .sorted(Comparator.comparingLong(each -> each.check().latestGroup().lastActivityNanos()))
+                .forEach(each -> each.ciPipelineLabels().ifPresent(labels -> latestByPipeline.put(labels, each.check())));
+        checks.replaceAll(each -> latestByPipeline.isEmpty()
                 ? each
-                : each.pipeline()
-                        .map(latest::get)
-                        .filter(last ->
-                                !last.policy().plan().equals(each.policy().plan()))
-                        .map(last -> each.with(last.policy(), last.stated()))
+                : each.ciPipelineLabels()
+                        .map(latestByPipeline::get)
+                        .filter(latestBuild ->
+                                !latestBuild.policy().scheduleKey().equals(each.policy().scheduleKey()))
+                        .map(latestBuild -> each.withPolicy(latestBuild.policy(), latestBuild.pingSettings()))
                         .orElse(each));
     }
 
     Job.State stateOf(CheckRuns check) {
-        Optional<ExpectedRun> expectation = expectationOf(check);
+        Optional<ExpectedRun> expectedRun = expectedRunOf(check);
         if (failures.containsKey(check)) {
             return Job.State.FAILING;
         }
-        if (expectation.filter(known -> known.due().isOverdue(now)).isPresent()) {
+        if (expectedRun.filter(run -> run.due().isOverdue(now)).isPresent()) {
             return Job.State.OVERDUE;
         }
-        boolean canBeJudged = check.policy().isLearned()
-                ? expectation.isPresent() || facts.learnedDue().isPresent()
+        boolean canBeEvaluated = check.policy().usesLearnedInterval()
+                ? expectedRun.isPresent() || snapshot.learnedDueTime().isPresent()
                 : check.policy().schedule().isEmpty()
-                        || expectation.map(ExpectedRun::latest).orElse(check).lastRunNanos() != 0;
-        return canBeJudged ? Job.State.OK : Job.State.NEW;
+                        || expectedRun.map(ExpectedRun::latestCheck).orElse(check).lastRunNanos() != 0;
+        return canBeEvaluated ? Job.State.OK : Job.State.NEW;
     }
 
     /** Returns the worst state among the job's checks. A job is new only if all its checks are new. */
@@ -82,33 +82,33 @@ final class JobEvaluation {
     /**
      * Returns whether the job has anything to show: a stored group, a failure, an expected run or a run in progress.
      */
-    boolean exists() {
-        return facts.counts().stored() > 0
+    boolean jobExists() {
+        return snapshot.counts().storedGroups() > 0
                 || !failures.isEmpty()
-                || !expectations.isEmpty()
+                || !expectedRuns.isEmpty()
                 || checks.stream()
                         .anyMatch(check -> check.runningSince().isPresent()
-                                || check.check().has(GroupRuns.Presence.AWAITED));
+                                || check.check().hasGroupWith(GroupRuns.Presence.AWAITED));
     }
 
     /**
      * Returns whether an expected run is missing because it did not finish or its push was rejected. The failure's
      * alert then makes an overdue alert unnecessary.
      */
-    boolean isExplained(ExpectedRun expectation) {
+    boolean isExplainedByFailure(ExpectedRun expectedRun) {
         return !failures.isEmpty()
-                && expectation.checks().stream()
+                && expectedRun.checks().stream()
                         .flatMap(check -> failureOf(check).stream())
-                        .map(ActiveFailures.Failure::fault)
-                        .anyMatch(fault -> (fault.cause() == FailureCause.Cause.UNFINISHED
-                                        || fault.cause() == FailureCause.Cause.REFUSED)
-                                && fault.timeNanos() >= expectation.latest().lastRunNanos());
+                        .map(ActiveFailures.Failure::cause)
+                        .anyMatch(failure -> (failure.cause() == FailureCause.Cause.UNFINISHED
+                                        || failure.cause() == FailureCause.Cause.REFUSED)
+                                && failure.timeNanos() >= expectedRun.latestCheck().lastRunNanos());
     }
 
     /** Returns the overdue runs that no failure explains. */
-    List<ExpectedRun> missing() {
-        return expectations.stream()
-                .filter(each -> each.due().isOverdue(now) && !isExplained(each))
+    List<ExpectedRun> missedRuns() {
+        return expectedRuns.stream()
+                .filter(each -> each.due().isOverdue(now) && !isExplainedByFailure(each))
                 .toList();
     }
 
@@ -116,31 +116,31 @@ final class JobEvaluation {
      * Returns the expected run with the earliest deadline. A missed declared schedule takes precedence over a learned
      * interval.
      */
-    Optional<ExpectedRun> next() {
-        return expectations.stream()
+    Optional<ExpectedRun> nextExpectedRun() {
+        return expectedRuns.stream()
                 .min(Comparator.<ExpectedRun, Boolean>comparing(
-                                each -> each.latest().policy().isLearned()
+                                each -> each.latestCheck().policy().usesLearnedInterval()
                                         || !each.due().isOverdue(now))
                         .thenComparingLong(each -> each.due().overdue()));
     }
 
     Optional<FailureCause> latestFailure() {
-        return failures.values().stream().map(ActiveFailures.Failure::fault).reduce(FailureCause::later);
+        return failures.values().stream().map(ActiveFailures.Failure::cause).reduce(FailureCause::mostRecent);
     }
 
     long lastRunNanos() {
-        return lastRunNanos(/* seesAll= */ true);
+        return lastRunNanos(/* canSeeAllGroups= */ true);
     }
 
     /**
      * Returns the time of the job's last run, or 0 if it has never run.
      *
-     * @param seesAll true if the client may see all the job's groups. Otherwise placeholder checks are ignored, because
+     * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise placeholder checks are ignored, because
      *     their last run may come from a hidden group
      */
-    long lastRunNanos(boolean seesAll) {
+    long lastRunNanos(boolean canSeeAllGroups) {
         return checks.stream()
-                .filter(check -> seesAll || !check.check().has(GroupRuns.Presence.AWAITED))
+                .filter(check -> canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED))
                 .mapToLong(CheckRuns::lastRunNanos)
                 .max()
                 .orElse(0);
@@ -152,24 +152,24 @@ final class JobEvaluation {
 
     /** Returns whether the check would be failing if newer one-offs had not succeeded. */
     boolean isSuperseded(CheckRuns check) {
-        return judge.isSuperseded(check) && !failures.containsKey(check);
+        return activeFailures.isSuperseded(check) && !failures.containsKey(check);
     }
 
-    Optional<Job.Flaky> flakinessOf(CheckRuns check) {
-        return failures.containsKey(check) ? Optional.empty() : ActiveFailures.flaky(check);
+    Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
+        return failures.containsKey(check) ? Optional.empty() : ActiveFailures.detectFlapping(check);
     }
 
-    Optional<ExpectedRun> expectationOf(CheckRuns check) {
-        return Optional.ofNullable(byCheck.get(check));
+    Optional<ExpectedRun> expectedRunOf(CheckRuns check) {
+        return Optional.ofNullable(expectedRunByCheck.get(check));
     }
 
     /** Returns the number of checks that are expected to run. */
-    int expectedCount() {
-        return byCheck.size() + facts.counts().omitted();
+    int expectedCheckCount() {
+        return expectedRunByCheck.size() + snapshot.counts().omittedChecks();
     }
 
-    List<ExpectedRun> expectations() {
-        return expectations;
+    List<ExpectedRun> expectedRuns() {
+        return expectedRuns;
     }
 
     /** Returns the job's checks, including checks that ended when their groups were deleted. */
@@ -177,8 +177,8 @@ final class JobEvaluation {
         return checks;
     }
 
-    JobSnapshot facts() {
-        return facts;
+    JobSnapshot snapshot() {
+        return snapshot;
     }
 
     Instant now() {

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * nodes agree. Not thread-safe.
  */
 public final class JobEvaluator {
-    /** The number of checks per job that {@link #page} is guaranteed to be able to list. */
-    public static final int PAGED_MAX = 5000;
+    /** The number of checks per job that {@link #findJobWithChecks} is guaranteed to be able to list. */
+    public static final int PAGED_CHECKS_MAX = 5000;
 
     /**
      * Serializes job descriptions. Describing thousands of checks takes megabytes, which a nearly full heap can spare
      * for only one request.
      */
-    private static final Object ONE_JOB_AT_A_TIME = new Object();
+    private static final Object DESCRIBE_LOCK = new Object();
 
     private final StateView view;
     private final JobReader reader;
@@ -36,98 +36,98 @@ public final class JobEvaluator {
      * The cached evaluation of the job with the most groups. A list evaluates a job once to sort it and again to show
      * it, so caching halves the cost of a huge job.
      */
-    private @Nullable JobEvaluation largest;
+    private @Nullable JobEvaluation largestEvaluation;
 
     /**
      * Creates an evaluator for a client.
      *
      * @param view the state view, filtered to the groups that the client may scrape
      */
-    public JobEvaluator(StateView view, Permissions client, Instant now) {
+    public JobEvaluator(StateView view, Permissions permissions, Instant now) {
         this.view = view;
-        this.reader = new JobReader(view, client, now);
+        this.reader = new JobReader(view, permissions, now);
         this.now = now;
     }
 
     /** Returns the named job with its checks, or empty if the job does not exist. */
-    public Optional<Job> job(String name) {
-        return job(name, RelevantGroupSelector.LATEST_MAX, (position, address) -> position < JobDescriber.CHECKS_MAX);
+    public Optional<Job> findJob(String name) {
+        return findJob(name, RelevantGroupSelector.LATEST_MAX, (position, checkKey) -> position < JobDescriber.CHECKS_MAX);
     }
 
     /**
      * Returns the named job with the checks that the filter selects by list position and check key, or empty if the job
      * does not exist.
      */
-    public Optional<Job> page(String name, BiPredicate<Integer, GroupingKey> wanted) {
-        return job(name, PAGED_MAX, wanted);
+    public Optional<Job> findJobWithChecks(String name, BiPredicate<Integer, GroupingKey> checkFilter) {
+        return findJob(name, PAGED_CHECKS_MAX, checkFilter);
     }
 
-    private Optional<Job> job(String name, int checksMax, BiPredicate<Integer, GroupingKey> wanted) {
-        synchronized (ONE_JOB_AT_A_TIME) {
+    private Optional<Job> findJob(String name, int checksMax, BiPredicate<Integer, GroupingKey> checkFilter) {
+        synchronized (DESCRIBE_LOCK) {
             return name.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new JobEvaluation(reader.read(name, checksMax, /* withAllGone= */ false), now))
-                            .filter(JobEvaluation::exists)
-                            .map(verdict -> describer(verdict).job(wanted));
+                    : Optional.of(new JobEvaluation(reader.read(name, checksMax, /* withAllTombstones= */ false), now))
+                            .filter(JobEvaluation::jobExists)
+                            .map(evaluation -> newDescriber(evaluation).describeJob(checkFilter));
         }
     }
 
     /** Returns the grouping keys to delete in order to retire a job, or only the check with the given key. */
-    public List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
-        return reader.keysOf(job, address);
+    public List<GroupingKey> findKeysToRetire(String job, Optional<GroupingKey> checkKey) {
+        return reader.findGroupingKeys(job, checkKey);
     }
 
     /** Returns why a group's last run failed, or empty if it did not fail. */
-    public Optional<FailureCause> faultOf(Group group) {
-        JobSnapshot alone = reader.readAlone(group);
-        return ActiveFailures.last(new CheckRuns(alone.checks().get(0), alone, now));
+    public Optional<FailureCause> findFailure(Group group) {
+        JobSnapshot snapshot = reader.readSingleGroup(group);
+        return ActiveFailures.findLastFailure(new CheckRuns(snapshot.checks().get(0), snapshot, now));
     }
 
     /** Returns when a group should have run, if its check is evaluated separately and is overdue. */
-    public Optional<Instant> missedRunOf(Group group) {
-        return verdict(group.key().job()).missing().stream()
+    public Optional<Instant> findMissedRunTime(Group group) {
+        return evaluate(group.key().job()).missedRuns().stream()
                 .filter(each ->
-                        each.isOwn() && each.latest().check().latest().key().equals(group.key()))
+                        each.isPerCheck() && each.latestCheck().check().latestGroup().key().equals(group.key()))
                 .map(each -> each.due().expectedAt())
                 .findAny();
     }
 
-    /** Returns the keys of all stored groups that are failing. Faster than calling {@link #faultOf} for every group. */
-    public Set<GroupingKey> failingKeys() {
+    /** Returns the keys of all stored groups that are failing. Faster than calling {@link #findFailure} for every group. */
+    public Set<GroupingKey> findFailingGroupKeys() {
         Set<GroupingKey> keys = new HashSet<>();
-        reader.forEachTroubled(group -> faultOf(group).ifPresent(any -> keys.add(group.key())));
+        reader.forEachPossiblyFailing(group -> findFailure(group).ifPresent(any -> keys.add(group.key())));
         return keys;
     }
 
     /** Returns a job without its checks, as shown in the job list. */
-    Job describe(String job) {
-        return describer(verdict(job)).job((position, address) -> false);
+    Job summarize(String job) {
+        return newDescriber(evaluate(job)).describeJob((position, checkKey) -> false);
     }
 
-    private JobDescriber describer(JobEvaluation verdict) {
-        String job = verdict.facts().name();
-        return new JobDescriber(verdict, reader.trashed(job), reader.seesAllOf(job), reader::maySee);
+    private JobDescriber newDescriber(JobEvaluation evaluation) {
+        String job = evaluation.snapshot().name();
+        return new JobDescriber(evaluation, reader.findTrashedGroups(job), reader.canSeeAllGroupsOf(job), reader::isVisible);
     }
 
-    JobEvaluation verdict(String job) {
-        if (largest != null && largest.facts().name().equals(job)) {
-            return largest;
+    JobEvaluation evaluate(String job) {
+        if (largestEvaluation != null && largestEvaluation.snapshot().name().equals(job)) {
+            return largestEvaluation;
         }
-        JobEvaluation verdict =
-                new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ false), now);
-        if (largest == null
-                || verdict.facts().counts().stored() > largest.facts().counts().stored()) {
-            largest = verdict;
+        JobEvaluation evaluation =
+                new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ false), now);
+        if (largestEvaluation == null
+                || evaluation.snapshot().counts().storedGroups() > largestEvaluation.snapshot().counts().storedGroups()) {
+            largestEvaluation = evaluation;
         }
-        return verdict;
+        return evaluation;
     }
 
     public StateView view() {
         return view;
     }
 
-    public boolean maySee(GroupingKey key) {
-        return reader.maySee(key);
+    public boolean isVisible(GroupingKey key) {
+        return reader.isVisible(key);
     }
 
     JobReader reader() {

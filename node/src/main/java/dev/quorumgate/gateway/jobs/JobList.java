@@ -4,7 +4,7 @@ import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
-import dev.quorumgate.gateway.jobs.model.JobOrder.Place;
+import dev.quorumgate.gateway.jobs.model.JobOrder.SortKey;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,22 +24,22 @@ public final class JobList {
 
     private static final int HEAD_LENGTH = 100;
 
-    private final JobEvaluator judge;
-    private final Predicate<String> isWanted;
-    private final Comparator<Place> order;
+    private final JobEvaluator evaluator;
+    private final Predicate<String> nameFilter;
+    private final Comparator<SortKey> order;
     private final Map<Job.State, Integer> counts;
 
     /** The first jobs in each state, so that the first page needs no second scan of all groups. */
-    private final Map<Job.State, TopK<Place>> heads;
+    private final Map<Job.State, TopK<SortKey>> heads;
 
     private JobList(
-            JobEvaluator judge,
-            Predicate<String> isWanted,
-            Comparator<Place> order,
+            JobEvaluator evaluator,
+            Predicate<String> nameFilter,
+            Comparator<SortKey> order,
             Map<Job.State, Integer> counts,
-            Map<Job.State, TopK<Place>> heads) {
-        this.judge = judge;
-        this.isWanted = isWanted;
+            Map<Job.State, TopK<SortKey>> heads) {
+        this.evaluator = evaluator;
+        this.nameFilter = nameFilter;
         this.order = order;
         this.counts = counts;
         this.heads = heads;
@@ -48,28 +48,28 @@ public final class JobList {
     /**
      * Creates a list with failing and overdue jobs first, scanning each group once.
      *
-     * @param isWanted selects jobs by name
+     * @param nameFilter selects jobs by name
      */
-    public static JobList of(JobEvaluator judge, Predicate<String> isWanted) {
-        return of(judge, isWanted, JobOrder.PROBLEMS_FIRST);
+    public static JobList of(JobEvaluator evaluator, Predicate<String> nameFilter) {
+        return of(evaluator, nameFilter, JobOrder.PROBLEMS_FIRST);
     }
 
-    public static JobList of(JobEvaluator judge, Predicate<String> isWanted, JobOrder jobOrder) {
-        Comparator<Place> order = jobOrder.comparator();
+    public static JobList of(JobEvaluator evaluator, Predicate<String> nameFilter, JobOrder jobOrder) {
+        Comparator<SortKey> order = jobOrder.comparator();
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
-        Map<Job.State, TopK<Place>> heads = new EnumMap<>(Job.State.class);
-        forEach(judge, isWanted, (state, place) -> {
+        Map<Job.State, TopK<SortKey>> heads = new EnumMap<>(Job.State.class);
+        forEachJob(evaluator, nameFilter, (state, sortKey) -> {
             counts.merge(state, 1, Integer::sum);
-            heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH)).offer(place);
+            heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH)).offer(sortKey);
         });
-        return new JobList(judge, isWanted, order, counts, heads);
+        return new JobList(evaluator, nameFilter, order, counts, heads);
     }
 
     /** Returns the jobs in the given state, or all jobs if {@code state} is empty. */
-    public JobList in(Optional<Job.State> state) {
+    public JobList filterByState(Optional<Job.State> state) {
         return state.isEmpty()
                 ? this
-                : new JobList(judge, isWanted, order, Map.of(state.get(), count(state.get())), heads);
+                : new JobList(evaluator, nameFilter, order, Map.of(state.get(), count(state.get())), heads);
     }
 
     public int size() {
@@ -85,58 +85,58 @@ public final class JobList {
         if (offset >= size()) {
             return List.of();
         }
-        Optional<Place> last = Optional.empty();
-        long left = offset;
-        for (; left > SKIPPED_MAX; left -= SKIPPED_MAX) {
-            last = Optional.of(following(last, SKIPPED_MAX).get(SKIPPED_MAX - 1));
+        Optional<SortKey> last = Optional.empty();
+        long toSkip = offset;
+        for (; toSkip > SKIPPED_MAX; toSkip -= SKIPPED_MAX) {
+            last = Optional.of(findSortKeysAfter(last, SKIPPED_MAX).get(SKIPPED_MAX - 1));
         }
-        return following(last, (int) (left + limit)).stream()
-                .skip(left)
-                .map(place -> judge.describe(place.name()))
+        return findSortKeysAfter(last, (int) (toSkip + limit)).stream()
+                .skip(toSkip)
+                .map(sortKey -> evaluator.summarize(sortKey.name()))
                 .toList();
     }
 
-    private List<Place> following(Optional<Place> last, int most) {
-        if (last.isEmpty() && most <= HEAD_LENGTH) {
+    private List<SortKey> findSortKeysAfter(Optional<SortKey> last, int limit) {
+        if (last.isEmpty() && limit <= HEAD_LENGTH) {
             return counts.keySet().stream()
                     .flatMap(state -> Stream.ofNullable(heads.get(state)))
-                    .flatMap(head -> head.sorted().stream())
+                    .flatMap(head -> head.toSortedList().stream())
                     .sorted(order)
-                    .limit(most)
+                    .limit(limit)
                     .toList();
         }
-        TopK<Place> first = new TopK<>(order, most);
-        forEach(judge, isWanted, (state, place) -> {
-            if (counts.containsKey(state) && (last.isEmpty() || order.compare(place, last.get()) > 0)) {
-                first.offer(place);
+        TopK<SortKey> first = new TopK<>(order, limit);
+        forEachJob(evaluator, nameFilter, (state, sortKey) -> {
+            if (counts.containsKey(state) && (last.isEmpty() || order.compare(sortKey, last.get()) > 0)) {
+                first.offer(sortKey);
             }
         });
-        return first.sorted();
+        return first.toSortedList();
     }
 
-    private static void forEach(JobEvaluator judge, Predicate<String> isWanted, BiConsumer<Job.State, Place> action) {
-        judge.reader()
-                .glance(
-                        /* onlyProblems= */ false, (job, plainState, lastRunNanos) -> {
-                            if (!isWanted.test(job)) {
+    private static void forEachJob(JobEvaluator evaluator, Predicate<String> nameFilter, BiConsumer<Job.State, SortKey> action) {
+        evaluator.reader()
+                .scanJobs(
+                        /* onlyProblems= */ false, (job, fastPathState, lastRunNanos) -> {
+                            if (!nameFilter.test(job)) {
                                 return;
                             }
-                            if (plainState != null) {
+                            if (fastPathState != null) {
                                 action.accept(
-                                        plainState, new Place(job, plainState.rank(), lastRunNanos, lastRunNanos));
+                                        fastPathState, new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
                                 return;
                             }
-                            JobEvaluation verdict = judge.verdict(job);
-                            if (verdict.exists()) {
-                                Job.State state = verdict.state();
+                            JobEvaluation evaluation = evaluator.evaluate(job);
+                            if (evaluation.jobExists()) {
+                                Job.State state = evaluation.state();
                                 long lastRun =
-                                        verdict.lastRunNanos(judge.reader().seesAllOf(job));
+                                        evaluation.lastRunNanos(evaluator.reader().canSeeAllGroupsOf(job));
                                 action.accept(
                                         state,
-                                        new Place(
+                                        new SortKey(
                                                 job,
                                                 state.rank(),
-                                                verdict.latestFailure()
+                                                evaluation.latestFailure()
                                                         .map(FailureCause::timeNanos)
                                                         .orElse(lastRun),
                                                 lastRun));

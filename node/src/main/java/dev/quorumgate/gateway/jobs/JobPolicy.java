@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -17,46 +17,46 @@ import java.util.Optional;
  * @param interval the schedule's interval, cached because it is slow to compute; zero without a schedule
  */
 record JobPolicy(
-        Plan plan,
-        JobSettings ofRules,
-        JobSettings ofPings,
+        ScheduleKey scheduleKey,
+        JobSettings ruleSettings,
+        JobSettings pingSettings,
         boolean eachGroup,
         Optional<Schedule> schedule,
         Duration interval) {
     static final JobPolicy NONE =
-            new JobPolicy(Plan.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
+            new JobPolicy(ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
 
     /**
      * Identifies a schedule and the rule that sets it. Checks with equal keys can satisfy each other's schedule.
      *
-     * @param rule the number of the rule that sets the schedule, or empty if no rule does
-     * @param appliedAt when the rule took effect, in Unix seconds, or 0 if unknown
+     * @param ruleNumber the number of the rule that sets the schedule, or empty if no rule does
+     * @param appliedAtSeconds when the rule took effect, in Unix seconds, or 0 if unknown
      */
-    record Plan(Optional<ScheduleSpec> timing, Optional<Integer> rule, long appliedAt) {
-        static final Plan LEARNED = new Plan(Optional.empty(), Optional.empty(), 0);
+    record ScheduleKey(Optional<ScheduleSpec> spec, Optional<Integer> ruleNumber, long appliedAtSeconds) {
+        static final ScheduleKey LEARNED = new ScheduleKey(Optional.empty(), Optional.empty(), 0);
     }
 
-    static JobPolicy of(Plan plan, JobSettings ofRules, JobSettings ofPings, boolean eachGroup) {
-        Optional<Schedule> schedule = plan.timing().flatMap(Schedule::of);
+    static JobPolicy of(ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings, boolean eachGroup) {
+        Optional<Schedule> schedule = scheduleKey.spec().flatMap(Schedule::of);
         return new JobPolicy(
-                plan,
-                ofRules,
-                ofPings,
+                scheduleKey,
+                ruleSettings,
+                pingSettings,
                 eachGroup,
                 schedule,
                 schedule.map(Schedule::interval).orElse(Duration.ZERO));
     }
 
     JobPolicy withoutRule() {
-        return of(new Plan(ofPings.timing(), Optional.empty(), 0), JobSettings.NONE, ofPings, false);
+        return of(new ScheduleKey(pingSettings.schedule(), Optional.empty(), 0), JobSettings.NONE, pingSettings, false);
     }
 
-    Job.Origin origin() {
-        return plan.rule.isPresent() ? Job.Origin.RULE : plan.timing.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
+    Job.Origin scheduleOrigin() {
+        return scheduleKey.ruleNumber.isPresent() ? Job.Origin.RULE : scheduleKey.spec.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
     }
 
-    boolean isLearned() {
-        return plan.timing.isEmpty();
+    boolean usesLearnedInterval() {
+        return scheduleKey.spec.isEmpty();
     }
 
     /**
@@ -64,45 +64,45 @@ record JobPolicy(
      * not relax a rule.
      */
     Optional<Duration> grace() {
-        return ofRules.grace().isPresent() || plan.rule.isPresent() ? ofRules.grace() : ofPings.grace();
+        return ruleSettings.grace().isPresent() || scheduleKey.ruleNumber.isPresent() ? ruleSettings.grace() : pingSettings.grace();
     }
 
     Optional<Job.Origin> graceOrigin() {
-        return grace().map(any -> ofRules.grace().isPresent() ? Job.Origin.RULE : Job.Origin.PING);
+        return grace().map(any -> ruleSettings.grace().isPresent() ? Job.Origin.RULE : Job.Origin.PING);
     }
 
     int failAfter() {
-        return ofRules.failAfter().or(ofPings::failAfter).orElse(1);
+        return ruleSettings.failAfter().or(pingSettings::failAfter).orElse(1);
     }
 
     Optional<List<String>> runLabels() {
-        return ofRules.runLabels().isPresent()
-                ? ofRules.runLabels()
-                : eachGroup ? Optional.of(List.of()) : ofPings.runLabels();
+        return ruleSettings.runLabels().isPresent()
+                ? ruleSettings.runLabels()
+                : eachGroup ? Optional.of(List.of()) : pingSettings.runLabels();
     }
 
     /** Returns whether automatic grouping applies. Otherwise no result may depend on what a label value looks like. */
-    boolean isAutomatic() {
-        return ofRules.runLabels().isEmpty()
+    boolean usesAutomaticGrouping() {
+        return ruleSettings.runLabels().isEmpty()
                 && !eachGroup
-                && ofPings.runLabels().isEmpty();
+                && pingSettings.runLabels().isEmpty();
     }
 
     /**
-     * Returns the build number in a grouping key (see {@link KeyPatterns#runNumber}), or an empty string without
+     * Returns the build number in a grouping key (see {@link KeyPatterns#extractBuildNumber}), or an empty string without
      * automatic grouping.
      */
-    String runNumber(GroupingKey key) {
-        return isAutomatic() ? KeyPatterns.runNumber(key) : "";
+    String buildNumberOf(GroupingKey key) {
+        return usesAutomaticGrouping() ? KeyPatterns.extractBuildNumber(key) : "";
     }
 
     /** Returns whether a run of any matching group satisfies the rule's schedule. */
-    boolean isShared() {
-        return plan.rule.isPresent() && isAutomatic();
+    boolean hasSharedSchedule() {
+        return scheduleKey.ruleNumber.isPresent() && usesAutomaticGrouping();
     }
 
     /** Returns whether a check is still expected to run after its groups have been deleted. */
-    boolean outlastsDeletion() {
-        return schedule.isPresent() && !eachGroup && !isShared();
+    boolean isExpectedAfterDeletion() {
+        return schedule.isPresent() && !eachGroup && !hasSharedSchedule();
     }
 }

@@ -21,16 +21,16 @@ import java.util.stream.Stream;
  * schedule is slow. Not thread-safe.
  */
 final class JobPolicyFactory {
-    private final ActiveRules active;
-    private final boolean judgesAny;
+    private final ActiveRules activeRules;
+    private final boolean hasJobRules;
     private final Map<List<?>, JobPolicy> policies = new HashMap<>();
 
-    JobPolicyFactory(ActiveRules active) {
-        this.active = active;
-        this.judgesAny = document().recordsRuns()
-                || document().list().stream()
+    JobPolicyFactory(ActiveRules activeRules) {
+        this.activeRules = activeRules;
+        this.hasJobRules = rules().recordsRuns()
+                || rules().list().stream()
                         .flatMap(rule -> Stream.of(
-                                rule.timing(),
+                                rule.schedule(),
                                 rule.grace(),
                                 rule.maxDuration(),
                                 rule.failAfter(),
@@ -39,68 +39,68 @@ final class JobPolicyFactory {
                         .anyMatch(Optional::isPresent);
     }
 
-    Rules document() {
-        return active.document();
+    Rules rules() {
+        return activeRules.document();
     }
 
     /** Returns whether any rule has a job monitoring setting, such as a schedule or failure condition. */
-    boolean judgesAny() {
-        return judgesAny;
+    boolean hasJobRules() {
+        return hasJobRules;
     }
 
-    long version() {
-        return active.version();
+    long rulesVersion() {
+        return activeRules.version();
     }
 
-    <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting) {
-        return judgesAny ? document().first(key, setting, SelectorMatcher.DIRECT) : Optional.empty();
+    <T> Optional<T> findRuleSetting(GroupingKey key, Function<Rule, Optional<T>> setting) {
+        return hasJobRules ? rules().findSetting(key, setting, SelectorMatcher.DIRECT) : Optional.empty();
     }
 
     /** Returns a group's policy from the rules and the group's pings, ignoring the other groups of its check. */
     JobPolicy policyOf(Group group) {
-        return !judgesAny && group.runs().stated().isEmpty()
+        return !hasJobRules && group.runs().pingSettings().isEmpty()
                 ? JobPolicy.NONE
                 : policyOf(group.key(), JobSettings.NONE.with(group.runs().settings()));
     }
 
-    JobPolicy policyOf(GroupingKey key, JobSettings ofPings) {
-        return policyOf(key, document().positionOf(key, Rule::timing), ofPings);
+    JobPolicy policyOf(GroupingKey key, JobSettings pingSettings) {
+        return policyOf(key, rules().findRuleIndex(key, Rule::schedule), pingSettings);
     }
 
-    private JobPolicy policyOf(GroupingKey key, int position, JobSettings ofPings) {
-        JobPolicy.Plan plan = position < 0
-                ? new JobPolicy.Plan(ofPings.timing(), Optional.empty(), 0)
-                : new JobPolicy.Plan(
-                        document().list().get(position).timing(),
-                        Optional.of(position + 1),
-                        active.scheduledSince().isEmpty()
+    private JobPolicy policyOf(GroupingKey key, int ruleIndex, JobSettings pingSettings) {
+        JobPolicy.ScheduleKey scheduleKey = ruleIndex < 0
+                ? new JobPolicy.ScheduleKey(pingSettings.schedule(), Optional.empty(), 0)
+                : new JobPolicy.ScheduleKey(
+                        rules().list().get(ruleIndex).schedule(),
+                        Optional.of(ruleIndex + 1),
+                        activeRules.scheduledSince().isEmpty()
                                 ? 0
                                 : TimeUnit.NANOSECONDS.toSeconds(
-                                        active.scheduledSince().get(position)));
-        JobSettings ofRules = new JobSettings(
+                                        activeRules.scheduledSince().get(ruleIndex)));
+        JobSettings ruleSettings = new JobSettings(
                 false,
-                plan.timing().filter(any -> position >= 0),
-                first(key, Rule::grace),
-                first(key, Rule::maxDuration),
-                first(key, Rule::failAfter),
-                first(key, Rule::runLabels));
-        boolean eachGroup = first(key, Rule::eachGroup).orElse(false);
+                scheduleKey.spec().filter(any -> ruleIndex >= 0),
+                findRuleSetting(key, Rule::grace),
+                findRuleSetting(key, Rule::maxDuration),
+                findRuleSetting(key, Rule::failAfter),
+                findRuleSetting(key, Rule::runLabels));
+        boolean eachGroup = findRuleSetting(key, Rule::eachGroup).orElse(false);
         return policies.computeIfAbsent(
-                List.of(position, ofRules, ofPings, eachGroup), any -> JobPolicy.of(plan, ofRules, ofPings, eachGroup));
+                List.of(ruleIndex, ruleSettings, pingSettings, eachGroup), any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings, eachGroup));
     }
 
     /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */
-    record Naming(GroupSelector selector, JobPolicy policy) {}
+    record ExpectedJobRule(GroupSelector selector, JobPolicy policy) {}
 
     /** Returns the rules that expect the job by its exact name, except rules that an earlier rule overrides. */
-    List<Naming> naming(String job) {
-        if (!document().expectedJobs().contains(job)) {
+    List<ExpectedJobRule> findRulesExpecting(String job) {
+        if (!rules().expectedJobs().contains(job)) {
             return List.of();
         }
-        return document().positionsExpecting(job).stream()
-                .map(position -> {
-                    GroupSelector selector = document().list().get(position).selector();
-                    return new Naming(selector, policyOf(selector.commonKey(), position, JobSettings.NONE));
+        return rules().findScheduleRuleIndexes(job).stream()
+                .map(ruleIndex -> {
+                    GroupSelector selector = rules().list().get(ruleIndex).selector();
+                    return new ExpectedJobRule(selector, policyOf(selector.commonKey(), ruleIndex, JobSettings.NONE));
                 })
                 .toList();
     }

@@ -18,13 +18,13 @@ import java.util.Map;
  * problems first.
  *
  * @param overdue how long each job has been overdue
- * @param counts the run counters by job, with the most recently failed jobs first
+ * @param collectRunCounters the run counters by job, with the most recently failed jobs first
  */
 public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,
         List<FailureCause> failing,
         List<JobAlert> alerts,
-        List<Map.Entry<String, JobRunCounters>> counts,
+        List<Map.Entry<String, JobRunCounters>> collectRunCounters,
         long nowNanos) {
     /** The maximum length of each job list, which bounds the number of series in a scrape. */
     public static final int JOBS_MAX = 1000;
@@ -36,8 +36,8 @@ public record JobProblems(
         return of(new JobEvaluator(view, Permissions.ALL, now));
     }
 
-    public static JobProblems of(JobEvaluator judge) {
-        Instant now = judge.now();
+    public static JobProblems of(JobEvaluator evaluator) {
+        Instant now = evaluator.now();
         TopK<JobAlert> alerts = new TopK<>(
                 Comparator.comparingInt(JobAlert::rank)
                         .thenComparing(JobAlert::since, Comparator.reverseOrder())
@@ -48,15 +48,15 @@ public record JobProblems(
         TopK<FailureCause> failing = new TopK<>(
                 Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
                 JOBS_MAX);
-        judge.reader()
-                .glance(
-                        /* onlyProblems= */ true, (job, plainState, lastRunNanos) -> {
-                            JobEvaluation verdict =
-                                    plainState == null || plainState == Job.State.OVERDUE ? judge.verdict(job) : null;
-                            if (verdict != null && verdict.exists()) {
-                                verdict.latestFailure().ifPresent(failing::offer);
-                                JobAlert.of(verdict).forEach(alerts::offer);
-                                verdict.next()
+        evaluator.reader()
+                .scanJobs(
+                        /* onlyProblems= */ true, (job, fastPathState, lastRunNanos) -> {
+                            JobEvaluation evaluation =
+                                    fastPathState == null || fastPathState == Job.State.OVERDUE ? evaluator.evaluate(job) : null;
+                            if (evaluation != null && evaluation.jobExists()) {
+                                evaluation.latestFailure().ifPresent(failing::offer);
+                                JobAlert.of(evaluation).forEach(alerts::offer);
+                                evaluation.nextExpectedRun()
                                         .map(ExpectedRun::due)
                                         .filter(due -> due.isOverdue(now))
                                         .ifPresent(due ->
@@ -64,20 +64,20 @@ public record JobProblems(
                             }
                         });
         return new JobProblems(
-                overdue.sorted(),
-                failing.sorted(),
-                alerts.sorted(),
-                counts(judge),
+                overdue.toSortedList(),
+                failing.toSortedList(),
+                alerts.toSortedList(),
+                collectRunCounters(evaluator),
                 ChronoUnit.NANOS.between(Instant.EPOCH, now));
     }
 
-    private static List<Map.Entry<String, JobRunCounters>> counts(JobEvaluator judge) {
-        TopK<Map.Entry<String, JobRunCounters>> first = new TopK<>(
+    private static List<Map.Entry<String, JobRunCounters>> collectRunCounters(JobEvaluator evaluator) {
+        TopK<Map.Entry<String, JobRunCounters>> top = new TopK<>(
                 Comparator.<Map.Entry<String, JobRunCounters>>comparingLong(
                                 each -> -each.getValue().failedAtNanos())
                         .thenComparing(Map.Entry.comparingByKey()),
                 JOBS_MAX);
-        judge.reader().forEachLedger((job, ledger) -> first.offer(Map.entry(job, ledger)));
-        return first.sorted();
+        evaluator.reader().forEachRunCounters((job, counters) -> top.offer(Map.entry(job, counters)));
+        return top.toSortedList();
     }
 }

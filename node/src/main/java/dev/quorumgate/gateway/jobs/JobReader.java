@@ -43,36 +43,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobReader {
     /** How long an expired group without a schedule still affects its job. A weekly job has run again by then. */
-    static final long UNEXPECTED_NANOS = Duration.ofDays(8).toNanos();
+    static final long EXPIRED_RETENTION_NANOS = Duration.ofDays(8).toNanos();
 
     /**
      * Pushes that span less than this many seconds may be a single run. An interval learned from them is dropped after
      * the same time, so that the job does not stay overdue forever.
      */
-    private static final long STRETCH_SECONDS = 3600;
+    private static final long SINGLE_RUN_SECONDS = 3600;
 
     private final StateView view;
-    private final Permissions client;
-    private final boolean seesAll;
+    private final Permissions permissions;
+    private final boolean canSeeAllJobs;
     private final Instant now;
     private final long nowNanos;
-    private final JobPolicyFactory rules;
-    private final OverduePrefilter silence;
-    private final Function<String, Optional<DueTime>> learnedDues = this::learnedDue;
+    private final JobPolicyFactory policies;
+    private final OverduePrefilter prefilter;
+    private final Function<String, Optional<DueTime>> learnedDueLookup = this::learnedDueTimeOf;
 
     // Cursors are efficient here, because lists look up jobs in sorted order.
     private final TreeCursor<String, PushHistory> histories;
-    private final TreeCursor<String, JobRunCounters> ledgers;
+    private final TreeCursor<String, JobRunCounters> runCounters;
 
     /**
      * The due time of each job in a tree leaf, according to its learned interval. Cached in the leaf, and recomputed
      * only after one of the leaf's jobs has pushed.
      */
-    private record Learned(List<Optional<DueTime>> due) {
-        static Learned of(Leaf<String, PushHistory> leaf) {
-            return new Learned(IntStream.range(0, leaf.size())
+    private record LearnedDueTimes(List<Optional<DueTime>> dueTimes) {
+        static LearnedDueTimes of(Leaf<String, PushHistory> leaf) {
+            return new LearnedDueTimes(IntStream.range(0, leaf.size())
                     .mapToObj(leaf::value)
-                    .map(history -> LearnedSchedule.of(history).map(schedule -> schedule.after(history.last())))
+                    .map(history -> LearnedSchedule.of(history).map(schedule -> schedule.nextDueTime(history.lastPushSeconds())))
                     .toList());
         }
     }
@@ -82,16 +82,16 @@ final class JobReader {
         void visit(String job, Job.@Nullable State state, long lastRunNanos);
     }
 
-    JobReader(StateView view, Permissions client, Instant now) {
+    JobReader(StateView view, Permissions permissions, Instant now) {
         this.view = view;
-        this.client = client;
-        this.seesAll = client.mayAll(Permission.SCRAPE);
+        this.permissions = permissions;
+        this.canSeeAllJobs = permissions.isAllowedForAll(Permission.SCRAPE);
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
-        this.rules = new JobPolicyFactory(view.rules());
-        this.silence = new OverduePrefilter(now);
+        this.policies = new JobPolicyFactory(view.rules());
+        this.prefilter = new OverduePrefilter(now);
         this.histories = new TreeCursor<>(view.history().jobs());
-        this.ledgers = new TreeCursor<>(view.history().ledgers().byJob());
+        this.runCounters = new TreeCursor<>(view.history().runCounters().byJob());
     }
 
     /**
@@ -99,60 +99,60 @@ final class JobReader {
      *
      * @param onlyProblems true if jobs that are neither failing nor overdue may be skipped, as in a scrape
      */
-    void glance(boolean onlyProblems, Visitor visitor) {
-        Map<String, Boolean> others = jobsBesideStoredGroups();
-        Set<String> unseen = new HashSet<>(rules.document().expectedJobs());
-        unseen.addAll(onlyProblems ? overdueByHistory() : List.of());
-        JobStateFastPath glance = null;
-        String passedOver = "";
+    void scanJobs(boolean onlyProblems, Visitor visitor) {
+        Map<String, Boolean> slowPathJobs = findJobsNeedingFullRead();
+        Set<String> unvisited = new HashSet<>(policies.rules().expectedJobs());
+        unvisited.addAll(onlyProblems ? findJobsOverdueByHistory() : List.of());
+        JobStateFastPath fastPath = null;
+        String lastSkippedJob = "";
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            GroupPolicy.OfLeaf known = GroupPolicy.of(leaf, rules);
+            GroupPolicy.LeafPolicies leafPolicies = GroupPolicy.of(leaf, policies);
             // Keys are sorted by job first.
             String lastJob = leaf.key(leaf.size() - 1).job();
-            if (onlyProblems && known.plainUntil() > now.getEpochSecond()) {
-                passedOver = lastJob;
-                if (glance != null && glance.job().equals(leaf.key(0).job())) {
-                    others.put(glance.job(), true);
+            if (onlyProblems && leafPolicies.healthyUntilSeconds() > now.getEpochSecond()) {
+                lastSkippedJob = lastJob;
+                if (fastPath != null && fastPath.job().equals(leaf.key(0).job())) {
+                    slowPathJobs.put(fastPath.job(), true);
                 }
                 continue;
             }
-            boolean continues = glance != null && glance.job().equals(lastJob);
+            boolean isSameJob = fastPath != null && fastPath.job().equals(lastJob);
             for (int i = 0; i < leaf.size(); i++) {
-                if (glance == null
-                        || !(continues || glance.job().equals(leaf.key(i).job()))) {
-                    finish(glance, others, visitor);
-                    glance = new JobStateFastPath(
-                            leaf.key(i).job(), known.facts().get(i), silence);
-                    unseen.remove(glance.job());
-                    if (glance.job().equals(passedOver)) {
-                        others.put(passedOver, true);
+                if (fastPath == null
+                        || !(isSameJob || fastPath.job().equals(leaf.key(i).job()))) {
+                    visitScannedJob(fastPath, slowPathJobs, visitor);
+                    fastPath = new JobStateFastPath(
+                            leaf.key(i).job(), leafPolicies.policies().get(i), prefilter);
+                    unvisited.remove(fastPath.job());
+                    if (fastPath.job().equals(lastSkippedJob)) {
+                        slowPathJobs.put(lastSkippedJob, true);
                     }
                 }
-                glance.add(leaf.value(i), known.facts().get(i));
+                fastPath.addGroup(leaf.value(i), leafPolicies.policies().get(i));
             }
         }
-        finish(glance, others, visitor);
-        others.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
-        unseen.addAll(others.keySet());
-        unseen.forEach(job -> visitor.visit(job, null, 0));
+        visitScannedJob(fastPath, slowPathJobs, visitor);
+        slowPathJobs.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
+        unvisited.addAll(slowPathJobs.keySet());
+        unvisited.forEach(job -> visitor.visit(job, null, 0));
     }
 
-    private void finish(@Nullable JobStateFastPath glance, Map<String, Boolean> others, Visitor visitor) {
-        if (glance != null) {
-            String job = glance.job();
+    private void visitScannedJob(@Nullable JobStateFastPath fastPath, Map<String, Boolean> slowPathJobs, Visitor visitor) {
+        if (fastPath != null) {
+            String job = fastPath.job();
             visitor.visit(
                     job,
-                    others.remove(job) == null ? glance.state(rules.naming(job), learnedDues, now) : null,
-                    glance.lastRunNanos());
+                    slowPathJobs.remove(job) == null ? fastPath.tryEvaluate(policies.findRulesExpecting(job), learnedDueLookup, now) : null,
+                    fastPath.lastRunNanos());
         }
     }
 
-    private List<String> overdueByHistory() {
+    private List<String> findJobsOverdueByHistory() {
         List<String> jobs = new ArrayList<>();
         for (Leaf<String, PushHistory> leaf : view.history().jobs()) {
-            List<Optional<DueTime>> due = leaf.derived(Learned.class, Learned::of).due;
-            for (int i = 0; i < due.size(); i++) {
-                if (due.get(i).isPresent() && due.get(i).get().isOverdue(now)) {
+            List<Optional<DueTime>> dueTimes = leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes;
+            for (int i = 0; i < dueTimes.size(); i++) {
+                if (dueTimes.get(i).isPresent() && dueTimes.get(i).get().isOverdue(now)) {
                     jobs.add(leaf.key(i));
                 }
             }
@@ -164,58 +164,58 @@ final class JobReader {
      * Returns the jobs that have group tombstones, refused pushes or job-wide settings. A job maps to true if that data
      * may make it exist even without stored groups.
      */
-    private Map<String, Boolean> jobsBesideStoredGroups() {
+    private Map<String, Boolean> findJobsNeedingFullRead() {
         Map<String, Boolean> jobs = new HashMap<>();
-        visit(
-                view.history().gone().byKey(),
-                (group, facts) -> jobs.merge(
+        forEachGroup(
+                view.history().tombstones().byKey(),
+                (group, groupPolicy) -> jobs.merge(
                         group.key().job(),
-                        !facts.isCalm() || facts.policy().schedule().isPresent(),
+                        !groupPolicy.isFailureFree() || groupPolicy.jobPolicy().schedule().isPresent(),
                         Boolean::logicalOr));
-        view.history().refused().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
-        if (view.history().ledgers().describedBytes() > 0) {
+        view.history().refusedGroups().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
+        if (view.history().runCounters().settingsBytes() > 0) {
             view.history()
-                    .ledgers()
+                    .runCounters()
                     .byJob()
-                    .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> jobs.put(job, true)));
+                    .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(any -> jobs.put(job, true)));
         }
         return jobs;
     }
 
-    JobSnapshot read(String job, int checksMax, boolean withAllGone) {
+    JobSnapshot read(String job, int checksMax, boolean withAllTombstones) {
         List<GroupRuns> groups = new ArrayList<>();
         RelevantGroupSelector.Counts counts =
-                sample(job, checksMax, withAllGone).finish(groups);
-        RunLabels runLabels = new RunLabels(groups);
-        Optional<Job.Description> ofJob = settingsOfJob(job);
+                selectRelevantGroups(job, checksMax, withAllTombstones).collectInto(groups);
+        CheckKeyResolver runLabels = new CheckKeyResolver(groups);
+        Optional<Job.DeclaredSettings> jobSettings = findJobWideSettings(job);
         List<Check> checks = new ArrayList<>();
-        runLabels.byAddress(groups).forEach((address, members) -> checks.add(Check.of(address, members, ofJob, rules)));
+        runLabels.groupByCheckKey(groups).forEach((checkKey, members) -> checks.add(Check.of(checkKey, members, jobSettings, policies)));
         checks.sort(Comparator.comparing(check -> check.key().labels()));
-        checks.addAll(awaited(job, checks));
-        return facts(
+        checks.addAll(createPlaceholderChecks(job, checks));
+        return buildSnapshot(
                 job,
                 checks,
-                runLabels.joinsGroups() ? new RelevantGroupSelector.Counts(counts.stored(), 0, 0) : counts);
+                runLabels.mayMergeGroups() ? new RelevantGroupSelector.Counts(counts.storedGroups(), 0, 0) : counts);
     }
 
     /**
      * Reads a job as if it had only the given group, including any push that was rejected before a ping or restore
      * created the group.
      */
-    JobSnapshot readAlone(Group group) {
-        List<GroupRuns> groups = new ArrayList<>(List.of(runs(group, GroupRuns.Presence.STORED)));
-        Optional.ofNullable(view.history().refused().byKey().get(group.key()))
-                .flatMap(this::refused)
+    JobSnapshot readSingleGroup(Group group) {
+        List<GroupRuns> groups = new ArrayList<>(List.of(toGroupRuns(group, GroupRuns.Presence.STORED)));
+        Optional.ofNullable(view.history().refusedGroups().byKey().get(group.key()))
+                .flatMap(this::toRefusedGroupRuns)
                 .ifPresent(groups::add);
         String job = group.key().job();
-        return facts(
+        return buildSnapshot(
                 job,
-                List.of(Check.of(new CheckKey(group.key()), groups, settingsOfJob(job), rules)),
+                List.of(Check.of(new CheckKey(group.key()), groups, findJobWideSettings(job), policies)),
                 new RelevantGroupSelector.Counts(1, 0, 0));
     }
 
-    private JobSnapshot facts(String job, List<Check> checks, RelevantGroupSelector.Counts counts) {
-        Optional<PushHistory> history = history(job);
+    private JobSnapshot buildSnapshot(String job, List<Check> checks, RelevantGroupSelector.Counts counts) {
+        Optional<PushHistory> history = pushHistoryOf(job);
         Map<String, Optional<Schedule>> learned = new HashMap<>();
         return new JobSnapshot(
                 job,
@@ -223,60 +223,60 @@ final class JobReader {
                 counts,
                 history,
                 () -> learned.computeIfAbsent(job, any -> history.flatMap(LearnedSchedule::of)),
-                counts.stored() > 0 ? learnedDue(job) : Optional.empty(),
-                ledger(job),
-                rules.document());
+                counts.storedGroups() > 0 ? learnedDueTimeOf(job) : Optional.empty(),
+                runCountersOf(job),
+                policies.rules());
     }
 
-    private RelevantGroupSelector sample(String job, int checksMax, boolean withAllGone) {
-        RelevantGroupSelector sample = new RelevantGroupSelector(silence, checksMax, action -> {
-            visit(view.byKey(), job, action);
-            visit(view.history().gone().byKey(), job, action);
-            refused(job).forEach(each -> action.accept(each.group(), each.facts()));
+    private RelevantGroupSelector selectRelevantGroups(String job, int checksMax, boolean withAllTombstones) {
+        RelevantGroupSelector selector = new RelevantGroupSelector(prefilter, checksMax, action -> {
+            forEachGroup(view.byKey(), job, action);
+            forEachGroup(view.history().tombstones().byKey(), job, action);
+            findRefusedGroups(job).forEach(each -> action.accept(each.group(), each.groupPolicy()));
         });
-        visit(view.byKey(), job, (group, facts) -> sample.offer(group, GroupRuns.Presence.STORED, facts));
-        visit(view.history().gone().byKey(), job, (group, facts) -> {
-            GroupRuns gone = new GroupRuns(
-                    group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, facts);
+        forEachGroup(view.byKey(), job, (group, groupPolicy) -> selector.offer(group, GroupRuns.Presence.STORED, groupPolicy));
+        forEachGroup(view.history().tombstones().byKey(), job, (group, groupPolicy) -> {
+            GroupRuns tombstone = new GroupRuns(
+                    group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, groupPolicy);
             // A rejected push can recreate a group without inheriting the runs in its tombstone.
             Group stored = view.byKey().get(group.key());
-            boolean counts = (stored == null || stored.lastRunNanos() == 0)
-                    && (facts.policy().schedule().isPresent()
-                            || history(job).isPresent()
-                            || nowNanos - gone.latestNanos() < UNEXPECTED_NANOS);
-            if (counts && withAllGone) {
-                sample.keep(gone);
-            } else if (counts) {
-                sample.offer(group, gone.presence(), facts);
+            boolean isRelevant = (stored == null || stored.lastRunNanos() == 0)
+                    && (groupPolicy.jobPolicy().schedule().isPresent()
+                            || pushHistoryOf(job).isPresent()
+                            || nowNanos - tombstone.lastActivityNanos() < EXPIRED_RETENTION_NANOS);
+            if (isRelevant && withAllTombstones) {
+                selector.alwaysInclude(tombstone);
+            } else if (isRelevant) {
+                selector.offer(group, tombstone.presence(), groupPolicy);
             }
         });
-        refused(job).forEach(sample::keep);
-        return sample;
+        findRefusedGroups(job).forEach(selector::alwaysInclude);
+        return selector;
     }
 
-    private List<GroupRuns> refused(String job) {
-        RefusedGroups all = view.history().refused();
-        return all.byKey().isEmpty()
+    private List<GroupRuns> findRefusedGroups(String job) {
+        RefusedGroups refusedGroups = view.history().refusedGroups();
+        return refusedGroups.byKey().isEmpty()
                 ? List.of()
-                : all.ofJob(job).stream()
-                        .flatMap(entry -> refused(entry).stream())
+                : refusedGroups.entriesForJob(job).stream()
+                        .flatMap(entry -> toRefusedGroupRuns(entry).stream())
                         .toList();
     }
 
-    private Optional<GroupRuns> refused(RefusedGroups.Entry entry) {
-        Group group = Placeholders.refused(entry);
-        return entry.isExpired(nowNanos) ? Optional.empty() : Optional.of(runs(group, GroupRuns.Presence.NEVER_STORED));
+    private Optional<GroupRuns> toRefusedGroupRuns(RefusedGroups.Entry entry) {
+        Group group = Placeholders.forRefusedGroup(entry);
+        return entry.isExpired(nowNanos) ? Optional.empty() : Optional.of(toGroupRuns(group, GroupRuns.Presence.NEVER_STORED));
     }
 
     /**
      * Returns a placeholder check for each schedule that names the job but matches no group. The placeholder keeps the
      * last run time of deleted groups.
      */
-    private List<Check> awaited(String job, List<Check> checks) {
-        List<JobPolicyFactory.Naming> naming = rules.naming(job);
-        Optional<Job.Description> stated =
-                settingsOfJob(job).filter(known -> known.settings().expectsRuns());
-        if (naming.isEmpty() && stated.isEmpty()) {
+    private List<Check> createPlaceholderChecks(String job, List<Check> checks) {
+        List<JobPolicyFactory.ExpectedJobRule> expectingRules = policies.findRulesExpecting(job);
+        Optional<Job.DeclaredSettings> pingSettings =
+                findJobWideSettings(job).filter(settings -> settings.settings().expectsRuns());
+        if (expectingRules.isEmpty() && pingSettings.isEmpty()) {
             return List.of();
         }
         List<GroupingKey> keys = checks.stream()
@@ -284,164 +284,164 @@ final class JobReader {
                 .flatMap(check -> check.groups().stream())
                 .map(GroupRuns::key)
                 .toList();
-        long lastOfJob =
-                TimeUnit.SECONDS.toNanos(history(job).map(PushHistory::last).orElse(0L));
-        List<Check> awaited = new ArrayList<>();
-        for (JobPolicyFactory.Naming rule : naming) {
+        long jobLastRunNanos =
+                TimeUnit.SECONDS.toNanos(pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
+        List<Check> placeholders = new ArrayList<>();
+        for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
             if (keys.stream().noneMatch(rule.selector()::matches)) {
-                long last = keys.isEmpty() && naming.size() == 1
-                        ? lastOfJob
-                        : trashed(job).stream()
+                long last = keys.isEmpty() && expectingRules.size() == 1
+                        ? jobLastRunNanos
+                        : findTrashedGroups(job).stream()
                                 .filter(each -> rule.selector().matches(each.key()))
                                 .mapToLong(each -> each.group().lastRunNanos())
                                 .max()
                                 .orElse(0);
-                awaited.add(awaited(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
+                placeholders.add(createPlaceholderCheck(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
             }
         }
-        if (keys.isEmpty() && checks.stream().allMatch(check -> check.stated().isPresent())) {
-            stated.map(known -> awaited(known.key(), rules.policyOf(known.key(), known.settings()), stated, lastOfJob))
-                    .filter(check -> check.policy().origin() == Job.Origin.PING)
-                    .ifPresent(awaited::add);
+        if (keys.isEmpty() && checks.stream().allMatch(check -> check.pingSettings().isPresent())) {
+            pingSettings.map(settings -> createPlaceholderCheck(settings.key(), policies.policyOf(settings.key(), settings.settings()), pingSettings, jobLastRunNanos))
+                    .filter(check -> check.policy().scheduleOrigin() == Job.Origin.PING)
+                    .ifPresent(placeholders::add);
         }
-        awaited.removeIf(check -> !maySee(check.latest().key()));
-        return awaited;
+        placeholders.removeIf(check -> !isVisible(check.latestGroup().key()));
+        return placeholders;
     }
 
-    private Check awaited(GroupingKey key, JobPolicy policy, Optional<Job.Description> stated, long lastRunNanos) {
-        Group group = Placeholders.awaited(key, lastRunNanos);
-        return new Check(CheckKey.of(key, policy), policy, stated, List.of(runs(group, GroupRuns.Presence.AWAITED)));
+    private Check createPlaceholderCheck(GroupingKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, long lastRunNanos) {
+        Group group = Placeholders.forExpectedGroup(key, lastRunNanos);
+        return new Check(CheckKey.of(key, policy), policy, pingSettings, List.of(toGroupRuns(group, GroupRuns.Presence.AWAITED)));
     }
 
     /** Returns the groups of a job that are only in the trash. */
-    List<GroupRuns> trashed(String job) {
+    List<GroupRuns> findTrashedGroups(String job) {
         return view
                 .history()
                 .trash()
                 .byKey()
                 .valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job))
                 .stream()
-                .filter(each -> view.history().gone().byKey().get(each.key()) == null)
+                .filter(each -> view.history().tombstones().byKey().get(each.key()) == null)
                 .filter(each -> Optional.ofNullable(view.byKey().get(each.key()))
                         .filter(stored ->
                                 GroupRuns.firstRunNanos(stored) <= each.group().lastRunNanos())
                         .isEmpty())
                 .sorted(Comparator.comparingLong(each -> -each.group().lastRunNanos()))
-                .limit(RunHistory.KEPT)
-                .map(each -> runs(each.group(), GroupRuns.Presence.DELETED))
+                .limit(RunHistory.RUNS_MAX)
+                .map(each -> toGroupRuns(each.group(), GroupRuns.Presence.DELETED))
                 .toList();
     }
 
     /** Returns every grouping key with stored data about a job, or about the check with the given key. */
-    List<GroupingKey> keysOf(String job, Optional<GroupingKey> address) {
+    List<GroupingKey> findGroupingKeys(String job, Optional<GroupingKey> checkKey) {
         List<GroupRuns> sample = new ArrayList<>();
-        sample(job, RelevantGroupSelector.LATEST_MAX, false).finish(sample);
-        RunLabels runLabels = new RunLabels(sample);
+        selectRelevantGroups(job, RelevantGroupSelector.LATEST_MAX, false).collectInto(sample);
+        CheckKeyResolver runLabels = new CheckKeyResolver(sample);
         Set<GroupingKey> keys = new TreeSet<>();
-        BiConsumer<Group, GroupPolicy> choose = (group, facts) -> {
-            if (address.isEmpty() || runLabels.addressOf(group.key(), facts).isNamedBy(address.get(), group.key())) {
+        BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {
+            if (checkKey.isEmpty() || runLabels.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
                 keys.add(group.key());
             }
         };
-        visit(view.byKey(), job, choose);
-        visit(view.history().gone().byKey(), job, choose);
-        refused(job).forEach(each -> choose.accept(each.group(), each.facts()));
-        settingsOfJob(job)
-                .filter(known -> maySee(known.key()))
-                .map(known -> Placeholders.awaited(known.key(), 0))
-                .ifPresent(group -> choose.accept(group, GroupPolicy.of(group, rules)));
+        forEachGroup(view.byKey(), job, collector);
+        forEachGroup(view.history().tombstones().byKey(), job, collector);
+        findRefusedGroups(job).forEach(each -> collector.accept(each.group(), each.groupPolicy()));
+        findJobWideSettings(job)
+                .filter(settings -> isVisible(settings.key()))
+                .map(settings -> Placeholders.forExpectedGroup(settings.key(), 0))
+                .ifPresent(group -> collector.accept(group, GroupPolicy.of(group, policies)));
         return List.copyOf(keys);
     }
 
     /** Visits the stored groups that may be failing. */
-    void forEachTroubled(Consumer<Group> action) {
-        visit(view.byKey(), (group, facts) -> {
-            if (!facts.isCalm()) {
+    void forEachPossiblyFailing(Consumer<Group> action) {
+        forEachGroup(view.byKey(), (group, groupPolicy) -> {
+            if (!groupPolicy.isFailureFree()) {
                 action.accept(group);
             }
         });
         view.history()
-                .refused()
+                .refusedGroups()
                 .byKey()
                 .forEachEntry((key, entry) ->
                         Optional.ofNullable(view.byKey().get(key)).ifPresent(action));
     }
 
-    private GroupRuns runs(Group group, GroupRuns.Presence presence) {
-        return new GroupRuns(group, presence, GroupPolicy.of(group, rules));
+    private GroupRuns toGroupRuns(Group group, GroupRuns.Presence presence) {
+        return new GroupRuns(group, presence, GroupPolicy.of(group, policies));
     }
 
-    private void visit(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupPolicy> action) {
+    private void forEachGroup(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupPolicy> action) {
         for (Leaf<GroupingKey, Group> leaf : groups) {
-            List<GroupPolicy> facts = GroupPolicy.of(leaf, rules).facts();
+            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies).policies();
             for (int i = 0; i < leaf.size(); i++) {
-                action.accept(leaf.value(i), facts.get(i));
+                action.accept(leaf.value(i), groupPolicies.get(i));
             }
         }
     }
 
-    private void visit(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
+    private void forEachGroup(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
         if (groups.isEmpty()) {
             return;
         }
         GroupingKey first = GroupingKey.ofJob(job);
         boolean isFirstLeaf = true;
         for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
-            int from = isFirstLeaf ? leaf.ceiling(first, Comparator.naturalOrder()) : 0;
+            int from = isFirstLeaf ? leaf.ceilingIndex(first, Comparator.naturalOrder()) : 0;
             isFirstLeaf = false;
-            List<GroupPolicy> facts = GroupPolicy.of(leaf, rules).facts();
+            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies).policies();
             boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
             for (int i = from; i < leaf.size(); i++) {
                 if (!fillsLeaf && !leaf.key(i).job().equals(job)) {
                     return;
                 }
-                action.accept(leaf.value(i), facts.get(i));
+                action.accept(leaf.value(i), groupPolicies.get(i));
             }
         }
     }
 
     /** Returns the job-wide ping settings stored by log format 8, if any. */
-    private Optional<Job.Description> settingsOfJob(String job) {
-        return ledger(job)
-                .description()
-                .map(known -> new Job.Description(known.settings(), known.key(), known.source(), known.sinceNanos()));
+    private Optional<Job.DeclaredSettings> findJobWideSettings(String job) {
+        return runCountersOf(job)
+                .jobWideSettings()
+                .map(settings -> new Job.DeclaredSettings(settings.settings(), settings.key(), settings.source(), settings.sinceNanos()));
     }
 
-    private JobRunCounters ledger(String job) {
-        return Objects.requireNonNullElse(ledgers.seek(job), JobRunCounters.EMPTY);
+    private JobRunCounters runCountersOf(String job) {
+        return Objects.requireNonNullElse(runCounters.seek(job), JobRunCounters.EMPTY);
     }
 
-    private Optional<PushHistory> history(String job) {
+    private Optional<PushHistory> pushHistoryOf(String job) {
         return Optional.ofNullable(histories.seek(job));
     }
 
-    private Optional<DueTime> learnedDue(String job) {
+    private Optional<DueTime> learnedDueTimeOf(String job) {
         PushHistory pushes = histories.seek(job);
         boolean hasLapsed = pushes == null
-                || (pushes.last() - pushes.first() < STRETCH_SECONDS
-                        && now.getEpochSecond() - pushes.last() > STRETCH_SECONDS);
-        return hasLapsed ? Optional.empty() : histories.in(leaf -> leaf.derived(Learned.class, Learned::of).due);
+                || (pushes.lastPushSeconds() - pushes.firstPushSeconds() < SINGLE_RUN_SECONDS
+                        && now.getEpochSecond() - pushes.lastPushSeconds() > SINGLE_RUN_SECONDS);
+        return hasLapsed ? Optional.empty() : histories.elementAtCursor(leaf -> leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes);
     }
 
-    boolean maySee(GroupingKey key) {
-        return client.may(Permission.SCRAPE, key);
+    boolean isVisible(GroupingKey key) {
+        return permissions.isAllowed(Permission.SCRAPE, key);
     }
 
     /**
      * Returns whether the client may scrape every group of a job. This is required to see the job's push history and
      * run counters, which cover all its groups.
      */
-    boolean seesAllOf(String job) {
-        return seesAll
-                || client.selectors(Permission.SCRAPE).stream()
+    boolean canSeeAllGroupsOf(String job) {
+        return canSeeAllJobs
+                || permissions.selectors(Permission.SCRAPE).stream()
                         .anyMatch(selector -> selector.matchers().stream()
                                 .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
     }
 
-    void forEachLedger(BiConsumer<String, JobRunCounters> action) {
-        view.history().ledgers().byJob().forEachEntry((job, ledger) -> {
-            if (seesAllOf(job)) {
-                action.accept(job, ledger);
+    void forEachRunCounters(BiConsumer<String, JobRunCounters> action) {
+        view.history().runCounters().byJob().forEachEntry((job, counters) -> {
+            if (canSeeAllGroupsOf(job)) {
+                action.accept(job, counters);
             }
         });
     }

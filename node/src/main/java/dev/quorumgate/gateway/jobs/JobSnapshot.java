@@ -14,16 +14,16 @@ import java.util.function.Supplier;
  *
  * @param checks the job's checks; for a large job, only those that can affect its state (see
  *     {@link RelevantGroupSelector})
- * @param learned the schedule learned from the push history; lazy, because it is slow to compute and many jobs do not
+ * @param learnedSchedule the schedule learned from the push history; lazy, because it is slow to compute and many jobs do not
  *     need it
- * @param learnedDue when the next run is due according to the learned schedule
+ * @param learnedDueTime when the next run is due according to the learned schedule
  */
 record JobSnapshot(
         String name,
         List<Check> checks,
         RelevantGroupSelector.Counts counts,
         Optional<PushHistory> history,
-        Supplier<Optional<Schedule>> learned,
-        Optional<DueTime> learnedDue,
-        JobRunCounters ledger,
+        Supplier<Optional<Schedule>> learnedSchedule,
+        Optional<DueTime> learnedDueTime,
+        JobRunCounters runCounters,
         Rules rules) {}

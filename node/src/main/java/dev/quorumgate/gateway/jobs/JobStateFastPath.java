@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.Label;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobStateFastPath {
     private final String job;
-    private final OverduePrefilter silence;
-    private GroupPolicy facts;
-    private boolean isPlain;
-    private boolean hasSilent;
+    private final OverduePrefilter prefilter;
+    private GroupPolicy groupPolicy;
+    private boolean isEligible;
+    private boolean mayHaveOverdueGroup;
     private boolean mayBeRunning;
 
     /**
@@ -32,18 +32,18 @@ final class JobStateFastPath {
     private boolean areOneOffs;
 
     private List<Label> scope = List.of();
-    private int groups;
+    private int groupCount;
     private long lastRunNanos;
-    private long statedNanos;
+    private long settingsChangedNanos;
 
-    JobStateFastPath(String job, GroupPolicy first, OverduePrefilter silence) {
+    JobStateFastPath(String job, GroupPolicy firstPolicy, OverduePrefilter prefilter) {
         this.job = job;
-        this.silence = silence;
-        this.facts = first;
-        this.isPlain = first.isCalm();
-        this.areOneOffs = first.address() == 0
-                && first.policy().isAutomatic()
-                && first.policy().origin() == Job.Origin.PING;
+        this.prefilter = prefilter;
+        this.groupPolicy = firstPolicy;
+        this.isEligible = firstPolicy.isFailureFree();
+        this.areOneOffs = firstPolicy.checkKeyHash() == 0
+                && firstPolicy.jobPolicy().usesAutomaticGrouping()
+                && firstPolicy.jobPolicy().scheduleOrigin() == Job.Origin.PING;
     }
 
     String job() {
@@ -54,50 +54,50 @@ final class JobStateFastPath {
         return lastRunNanos;
     }
 
-    void add(Group group, GroupPolicy next) {
-        isPlain = isPlain && Objects.equals(facts, next);
-        if (isPlain) {
-            facts = next;
-            groups++;
+    void addGroup(Group group, GroupPolicy nextPolicy) {
+        isEligible = isEligible && Objects.equals(groupPolicy, nextPolicy);
+        if (isEligible) {
+            groupPolicy = nextPolicy;
+            groupCount++;
             lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
-            statedNanos = group.runs().stated().isEmpty()
-                    ? statedNanos
-                    : Math.max(statedNanos, group.runs().stated().get().sinceNanos());
+            settingsChangedNanos = group.runs().pingSettings().isEmpty()
+                    ? settingsChangedNanos
+                    : Math.max(settingsChangedNanos, group.runs().pingSettings().get().sinceNanos());
             mayBeRunning |= group.hasExports() || group.isExpired();
-            areOneOffs = areOneOffs && isOneOffInScope(group);
-            hasSilent = hasSilent || (next.address() == 0 && silence.mayBeOverdueAlone(group, next.policy()));
+            areOneOffs = areOneOffs && isOneOffInSameScope(group);
+            mayHaveOverdueGroup = mayHaveOverdueGroup || (nextPolicy.checkKeyHash() == 0 && prefilter.mayBeOverdueIndividually(group, nextPolicy.jobPolicy()));
         }
     }
 
-    private boolean isOneOffInScope(Group group) {
+    private boolean isOneOffInSameScope(Group group) {
         List<Label> previous = scope;
-        scope = KeyPatterns.scope(group.key());
+        scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
         return !mayBeRunning
-                && (groups == 1 || scope.equals(previous))
-                && !GroupRuns.mayHaveRepeated(group, facts.policy().interval().toNanos() / 2);
+                && (groupCount == 1 || scope.equals(previous))
+                && !GroupRuns.mayHaveMultipleRuns(group, groupPolicy.jobPolicy().interval().toNanos() / 2);
     }
 
     /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
-    Job.@Nullable State state(
-            List<JobPolicyFactory.Naming> naming, Function<String, Optional<DueTime>> learnedDue, Instant now) {
-        JobPolicy policy = facts.policy();
-        for (JobPolicyFactory.Naming rule : naming) {
-            isPlain &= rule.policy().plan().equals(policy.plan());
+    Job.@Nullable State tryEvaluate(
+            List<JobPolicyFactory.ExpectedJobRule> expectingRules, Function<String, Optional<DueTime>> learnedDue, Instant now) {
+        JobPolicy policy = groupPolicy.jobPolicy();
+        for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
+            isEligible &= rule.policy().scheduleKey().equals(policy.scheduleKey());
         }
-        if (!isPlain || lastRunNanos == 0 || (hasSilent && policy.eachGroup())) {
+        if (!isEligible || lastRunNanos == 0 || (mayHaveOverdueGroup && policy.eachGroup())) {
             return null;
         }
-        Optional<DueTime> learned = policy.isLearned() ? learnedDue.apply(job) : Optional.empty();
-        if (policy.isLearned() && learned.isEmpty()) {
+        Optional<DueTime> learned = policy.usesLearnedInterval() ? learnedDue.apply(job) : Optional.empty();
+        if (policy.usesLearnedInterval() && learned.isEmpty()) {
             return Job.State.NEW;
         }
         if (learned.isPresent()
-                ? learned.get().with(policy.grace()).isOverdue(now)
-                : silence.mayBeOverdue(lastRunNanos, policy)) {
+                ? learned.get().withGrace(policy.grace()).isOverdue(now)
+                : prefilter.mayBeOverdue(lastRunNanos, policy)) {
             boolean isScheduleNew =
-                    Math.max(statedNanos, TimeUnit.SECONDS.toNanos(policy.plan().appliedAt())) > lastRunNanos;
+                    Math.max(settingsChangedNanos, TimeUnit.SECONDS.toNanos(policy.scheduleKey().appliedAtSeconds())) > lastRunNanos;
             return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
         }
-        return hasSilent && groups > 1 && !areOneOffs ? null : Job.State.OK;
+        return mayHaveOverdueGroup && groupCount > 1 && !areOneOffs ? null : Job.State.OK;
     }
 }

@@ -18,28 +18,28 @@ final class LastSuccessFinder {
      *
      * @param runs supplies the check's latest runs, or an empty list if successful runs may be missing from the history
      */
-    static Optional<Instant> lastOf(CheckRuns check, Supplier<List<PastRun>> runs) {
-        Stream<Long> ofGroups = check.check().groups().stream().map(GroupRuns::lastSuccessNanos);
-        if (check.isCalm() || check.check().latest().facts().lastSuccess().isPresent()) {
-            return latest(ofGroups);
+    static Optional<Instant> findForCheck(CheckRuns check, Supplier<List<PastRun>> runs) {
+        Stream<Long> groupSuccessTimes = check.check().groups().stream().map(GroupRuns::lastSuccessNanos);
+        if (check.isFailureFree() || check.check().latestGroup().groupPolicy().lastSuccessSeconds().isPresent()) {
+            return latestInstant(groupSuccessTimes);
         }
-        List<RunResult> pings = check.reports().stream()
+        List<RunResult> pings = check.results().stream()
                 .filter(report -> report.source() == RunResult.Source.PING)
                 .toList();
-        List<RunResult> pingedRuns = RunResult.runs(pings, check.policy());
+        List<RunResult> pingedRuns = RunResult.mergeOverlapping(pings, check.policy());
         if (pingedRuns.isEmpty() || !pingedRuns.get(pingedRuns.size() - 1).isFailure()) {
-            return lastAmong(runs.get()).or(() -> latest(ofGroups));
+            return findInRuns(runs.get()).or(() -> latestInstant(groupSuccessTimes));
         }
         // Neither a push nor a successful shard within a failed run is a success.
-        return latest(pingedRuns.stream().filter(run -> !run.isFailure()).map(RunResult::timeNanos))
-                .or(() -> latest(ofGroups.filter(nanos -> nanos < pings.get(0).beginNanos())));
+        return latestInstant(pingedRuns.stream().filter(run -> !run.isFailure()).map(RunResult::timeNanos))
+                .or(() -> latestInstant(groupSuccessTimes.filter(nanos -> nanos < pings.get(0).startOrEndNanos())));
     }
 
-    private static Optional<Instant> latest(Stream<Long> times) {
+    private static Optional<Instant> latestInstant(Stream<Long> times) {
         return times.filter(nanos -> nanos > 0).max(Long::compare).map(nanos -> Instant.ofEpochSecond(0, nanos));
     }
 
-    static Optional<Instant> lastAmong(List<PastRun> runs) {
+    static Optional<Instant> findInRuns(List<PastRun> runs) {
         return runs.stream()
                 .filter(run -> run.result() == PastRun.Result.OK)
                 .map(PastRun::time)

@@ -14,47 +14,47 @@ import java.util.concurrent.TimeUnit;
  * seconds.
  */
 final class MissedRuns {
-    private record Absence(GroupingKey check, long from, long until) {}
+    private record MissedPeriod(GroupingKey check, long from, long until) {}
 
     private MissedRuns() {}
 
-    static List<PastRun> mark(List<PastRun> runs, JobEvaluation verdict) {
-        List<Absence> all = new ArrayList<>();
-        verdict.expectations().stream().filter(ExpectedRun::isOwn).forEach(each -> add(each, verdict.now(), all));
-        int checks = verdict.expectedCount();
+    static List<PastRun> markMissed(List<PastRun> runs, JobEvaluation evaluation) {
+        List<MissedPeriod> periods = new ArrayList<>();
+        evaluation.expectedRuns().stream().filter(ExpectedRun::isPerCheck).forEach(each -> addMissedPeriods(each, evaluation.now(), periods));
+        int checkCount = evaluation.expectedCheckCount();
         return runs.stream()
                 .map(run -> {
                     long time = run.time().getEpochSecond();
-                    List<Absence> absent = all.stream()
+                    List<MissedPeriod> matching = periods.stream()
                             .filter(each -> time >= each.from && time < each.until)
                             .toList();
-                    return absent.isEmpty() || run.result() != PastRun.Result.OK
+                    return matching.isEmpty() || run.result() != PastRun.Result.OK
                             ? run
                             : PastRun.missed(
                                     run.time(),
-                                    absent.size() + " of " + checks + " groups did not run",
-                                    Optional.of(absent.get(0).check));
+                                    matching.size() + " of " + checkCount + " groups did not run",
+                                    Optional.of(matching.get(0).check));
                 })
                 .toList();
     }
 
-    private static void add(ExpectedRun expected, Instant now, List<Absence> all) {
-        CheckRuns check = expected.latest();
+    private static void addMissedPeriods(ExpectedRun expected, Instant now, List<MissedPeriod> periods) {
+        CheckRuns check = expected.latestCheck();
         GroupingKey key = check.check().key().labels();
-        long slack = TimeUnit.NANOSECONDS.toSeconds(check.gapNanos());
+        long runWindow = TimeUnit.NANOSECONDS.toSeconds(check.runWindowNanos());
         if (expected.due().isOverdue(now)) {
-            all.add(new Absence(key, expected.due().expected() - slack, Long.MAX_VALUE));
+            periods.add(new MissedPeriod(key, expected.due().expected() - runWindow, Long.MAX_VALUE));
         }
-        if (check.check().groups().size() > RunTimeline.LENGTH && check.longestPauseSeconds() < 3 * slack) {
+        if (check.check().groups().size() > RunTimeline.LENGTH && check.longestGapSeconds() < 3 * runWindow) {
             return; // no gap between the check's latest runs
         }
-        for (PushHistory.Pause pause :
-                RunTimeline.historyOf(check).map(PushHistory::pauses).orElse(List.of())) {
-            if (pause.seconds() > 3 * slack) {
+        for (PushHistory.Gap gap :
+                RunTimeline.pushHistoryOf(check).map(PushHistory::gaps).orElse(List.of())) {
+            if (gap.seconds() > 3 * runWindow) {
                 expected.schedule()
                         .get()
-                        .ifPresent(schedule -> all.add(new Absence(
-                                key, schedule.after(pause.start()).expected() - slack, pause.end() - slack)));
+                        .ifPresent(schedule -> periods.add(new MissedPeriod(
+                                key, schedule.nextDueTime(gap.start()).expected() - runWindow, gap.end() - runWindow)));
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class OverduePrefilter {
     /** The number of gaps between runs, and so five runs, after which a check counts as running regularly. */
-    private static final int PAUSES_MIN = 4;
+    private static final int GAPS_MIN = 4;
 
     private final Instant now;
 
@@ -21,11 +21,11 @@ final class OverduePrefilter {
      * The last-run times known to be overdue or on time under each policy. A later run never has an earlier deadline,
      * so a few computations cover all groups with that policy.
      */
-    private final IdentityHashMap<JobPolicy, Bounds> known = new IdentityHashMap<>();
+    private final IdentityHashMap<JobPolicy, LastRunBounds> boundsByPolicy = new IdentityHashMap<>();
 
-    private static final class Bounds {
-        long lateUntil;
-        long punctualFrom = Long.MAX_VALUE;
+    private static final class LastRunBounds {
+        long overdueUpTo;
+        long onTimeFrom = Long.MAX_VALUE;
     }
 
     OverduePrefilter(Instant now) {
@@ -36,33 +36,33 @@ final class OverduePrefilter {
      * Returns when a group becomes overdue given its longest gap between runs, in Unix seconds. Returns
      * {@code Long.MAX_VALUE} if it has too few runs, unless {@code eachGroup} is set.
      */
-    static long overdueAt(long firstNanos, long lastNanos, long pauseSeconds, boolean eachGroup) {
+    static long overdueAtSeconds(long firstNanos, long lastNanos, long longestGapSeconds, boolean eachGroup) {
         // Allow half a gap less, because the longest gap exceeds the typical gap.
-        boolean isRegular = pauseSeconds > 0
-                && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * PAUSES_MIN - 1) * pauseSeconds;
+        boolean isRegular = longestGapSeconds > 0
+                && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * GAPS_MIN - 1) * longestGapSeconds;
         return isRegular || eachGroup
-                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos) + pauseSeconds + DueTime.tolerance(pauseSeconds)
+                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos) + longestGapSeconds + DueTime.toleranceFor(longestGapSeconds)
                 : Long.MAX_VALUE;
     }
 
-    static long overdueAt(RunIntervals pace) {
-        return overdueAt(pace.firstNanos(), pace.lastNanos(), pace.longestPauseSeconds(), false);
+    static long overdueAtSeconds(RunIntervals intervals) {
+        return overdueAtSeconds(intervals.firstNanos(), intervals.lastNanos(), intervals.longestGapSeconds(), false);
     }
 
     /**
      * Returns whether a group may be overdue while other groups satisfy its rule's schedule. Under a shared schedule,
      * only the group's ping schedule or run intervals can cause that.
      */
-    boolean mayBeOverdueAlone(Group group, JobPolicy policy) {
-        boolean hasOwnDeadline = !policy.isShared()
-                || policy.ofPings().timing().isPresent()
-                || overdueAt(group.pace()) <= now.getEpochSecond();
-        return hasOwnDeadline && mayBeOverdue(group, policy);
+    boolean mayBeOverdueIndividually(Group group, JobPolicy policy) {
+        boolean hasSeparateDeadline = !policy.hasSharedSchedule()
+                || policy.pingSettings().schedule().isPresent()
+                || overdueAtSeconds(group.runIntervals()) <= now.getEpochSecond();
+        return hasSeparateDeadline && mayBeOverdue(group, policy);
     }
 
     boolean mayBeOverdue(Group group, JobPolicy policy) {
-        if (policy.isLearned()) {
-            return policy.eachGroup() || overdueAt(group.pace()) <= now.getEpochSecond();
+        if (policy.usesLearnedInterval()) {
+            return policy.eachGroup() || overdueAtSeconds(group.runIntervals()) <= now.getEpochSecond();
         }
         return mayBeOverdue(group.lastRunNanos(), policy);
     }
@@ -71,15 +71,15 @@ final class OverduePrefilter {
         if (policy.schedule().isEmpty()) {
             return false;
         }
-        long last = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
-        Bounds bounds = known.computeIfAbsent(policy, any -> new Bounds());
-        if (last > bounds.lateUntil && last < bounds.punctualFrom) {
-            if (policy.schedule().get().after(last).with(policy.grace()).isOverdue(now)) {
-                bounds.lateUntil = last;
+        long lastRunSeconds = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
+        LastRunBounds bounds = boundsByPolicy.computeIfAbsent(policy, any -> new LastRunBounds());
+        if (lastRunSeconds > bounds.overdueUpTo && lastRunSeconds < bounds.onTimeFrom) {
+            if (policy.schedule().get().nextDueTime(lastRunSeconds).withGrace(policy.grace()).isOverdue(now)) {
+                bounds.overdueUpTo = lastRunSeconds;
             } else {
-                bounds.punctualFrom = last;
+                bounds.onTimeFrom = lastRunSeconds;
             }
         }
-        return last <= bounds.lateUntil;
+        return lastRunSeconds <= bounds.overdueUpTo;
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
@@ -22,54 +22,54 @@ import org.jspecify.annotations.Nullable;
  */
 final class RelevantGroupSelector {
     static final int LATEST_MAX = 100;
-    private static final int SILENT_MAX = 1000;
+    private static final int OVERDUE_MAX = 1000;
 
     /**
      * The bucket count from which sampling gets stricter. With this many, most check keys or teams may have a single
      * group, so sampling each bucket would keep the whole job.
      */
-    private static final int KINDS_MAX = 100;
+    private static final int BUCKETS_MAX = 100;
 
-    private static final int LATEST_OF_A_SCOPE_MIN = 20;
+    private static final int LATEST_PER_SCOPE_MIN = 20;
 
     /**
      * The counts of a job's groups and checks after sampling.
      *
-     * @param stored the number of stored groups
-     * @param omitted the number of checks omitted from the sample
-     * @param omittedSilent the number of omitted checks that may be overdue
+     * @param storedGroups the number of stored groups
+     * @param omittedChecks the number of checks omitted from the sample
+     * @param omittedOverdue the number of omitted checks that may be overdue
      */
-    record Counts(int stored, int omitted, int omittedSilent) {}
+    record Counts(int storedGroups, int omittedChecks, int omittedOverdue) {}
 
-    private final OverduePrefilter silence;
+    private final OverduePrefilter prefilter;
     private final int checksMax;
     private final List<GroupRuns> kept = new ArrayList<>();
-    private final Map<Kind, Alike> byFacts = new HashMap<>();
+    private final Map<BucketKey, Bucket> buckets = new HashMap<>();
 
     /**
      * The bucket last used for each wildcard check key, by the key's hash. Hashing each group's whole policy is much
      * slower.
      */
-    private final Map<Long, Alike> byAddress = new HashMap<>();
+    private final Map<Long, Bucket> bucketsByCheckKey = new HashMap<>();
 
-    private @Nullable Alike previous;
-    private int stored;
-    private int scopes;
-    private final UniqueHashFinder addressCensus;
-    private final UniqueHashFinder scopeCensus;
+    private @Nullable Bucket previousBucket;
+    private int storedGroups;
+    private int scopeCount;
+    private final UniqueHashFinder checkKeyHashes;
+    private final UniqueHashFinder scopeHashes;
 
     /**
      * Identifies groups that are sampled together. One-offs get a bucket per team and environment, so that other groups
      * cannot evict the latest one-offs.
      */
-    private record Kind(GroupPolicy facts, List<Label> scope, boolean isOneOff) {}
+    private record BucketKey(GroupPolicy groupPolicy, List<Label> scope, boolean isOneOff) {}
 
-    private final class Alike {
-        final Kind kind;
+    private final class Bucket {
+        final BucketKey bucketKey;
         final List<GroupRuns> latest = new ArrayList<>();
-        final TopK<GroupRuns> silent = new TopK<>(GroupRuns.OLDEST_FIRST, SILENT_MAX);
+        final TopK<GroupRuns> overdue = new TopK<>(GroupRuns.OLDEST_FIRST, OVERDUE_MAX);
         int count;
-        int silentCount;
+        int overdueCount;
         long droppedBeforeNanos;
 
         /**
@@ -78,25 +78,25 @@ final class RelevantGroupSelector {
          */
         boolean areSingleRuns = true;
 
-        Alike(Kind kind) {
-            this.kind = kind;
-            scopes += kind.scope.isEmpty() ? 0 : 1;
+        Bucket(BucketKey bucketKey) {
+            this.bucketKey = bucketKey;
+            scopeCount += bucketKey.scope.isEmpty() ? 0 : 1;
         }
 
-        int max() {
-            if (kind.facts.address() != 0) {
+        int capacity() {
+            if (bucketKey.groupPolicy.checkKeyHash() != 0) {
                 return LATEST_MAX;
             }
-            return !hasManyKinds() || kind.scope.isEmpty()
+            return !hasManyBuckets() || bucketKey.scope.isEmpty()
                     ? checksMax
-                    : Math.max(LATEST_OF_A_SCOPE_MIN, checksMax / scopes);
+                    : Math.max(LATEST_PER_SCOPE_MIN, checksMax / scopeCount);
         }
 
         /**
          * Keeps only the first run, which gives the check's age, and the runs shown in the timeline. A check that has
          * never failed needs no others.
          */
-        void dropMiddle() {
+        void keepFirstAndLatest() {
             if (areSingleRuns && latest.size() > RunTimeline.LENGTH) {
                 latest.sort(GroupRuns.OLDEST_FIRST);
                 latest.subList(1, latest.size() - RunTimeline.LENGTH).clear();
@@ -107,11 +107,11 @@ final class RelevantGroupSelector {
          * Drops the oldest groups beyond the bucket's capacity. Pods arrive in time order, so an occasional sort is
          * faster than a heap.
          */
-        void trim() {
-            if (latest.size() > max()) {
+        void trimToCapacity() {
+            if (latest.size() > capacity()) {
                 latest.sort(
                         Comparator.<GroupRuns>comparingLong(each -> each.group().lastRunNanos()));
-                latest.subList(0, latest.size() - max()).clear();
+                latest.subList(0, latest.size() - capacity()).clear();
                 droppedBeforeNanos = latest.get(0).group().lastRunNanos();
             }
         }
@@ -120,122 +120,122 @@ final class RelevantGroupSelector {
     /**
      * Creates a selector for one job.
      *
-     * @param wholeJob iterates over all the job's groups, in case a second pass is needed
+     * @param forEachGroup iterates over all the job's groups, in case a second pass is needed
      */
-    RelevantGroupSelector(OverduePrefilter silence, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> wholeJob) {
-        this.addressCensus = new UniqueHashFinder(hashes -> wholeJob.accept((group, facts) ->
-                hashes.accept(facts.address() == 0 ? group.key().hash64() : facts.address())));
-        this.scopeCensus = new UniqueHashFinder(hashes -> wholeJob.accept(
-                (group, facts) -> hashes.accept(KeyPatterns.scope(group.key()).hashCode())));
+    RelevantGroupSelector(OverduePrefilter prefilter, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
+        this.checkKeyHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
+                hashes.accept(groupPolicy.checkKeyHash() == 0 ? group.key().hash64() : groupPolicy.checkKeyHash())));
+        this.scopeHashes = new UniqueHashFinder(hashes -> forEachGroup.accept(
+                (group, groupPolicy) -> hashes.accept(KeyPatterns.teamAndEnvironmentLabels(group.key()).hashCode())));
         this.checksMax = checksMax;
-        this.silence = silence;
+        this.prefilter = prefilter;
     }
 
-    void keep(GroupRuns group) {
+    void alwaysInclude(GroupRuns group) {
         kept.add(group);
     }
 
-    void offer(Group group, GroupRuns.Presence presence, GroupPolicy facts) {
-        stored += presence == GroupRuns.Presence.STORED ? 1 : 0;
+    void offer(Group group, GroupRuns.Presence presence, GroupPolicy groupPolicy) {
+        storedGroups += presence == GroupRuns.Presence.STORED ? 1 : 0;
         // Keeping the first group avoids creating a bucket for a single-group job.
-        if (!facts.isCalm() || (kept.isEmpty() && facts.address() == 0)) {
-            keep(new GroupRuns(group, presence, facts));
+        if (!groupPolicy.isFailureFree() || (kept.isEmpty() && groupPolicy.checkKeyHash() == 0)) {
+            alwaysInclude(new GroupRuns(group, presence, groupPolicy));
             return;
         }
-        JobPolicy policy = facts.policy();
-        Alike alike = find(group, facts);
-        Kind kind = alike.kind;
-        if (kind.facts.address() == 0
-                && (!kind.isOneOff || policy.isLearned())
-                && silence.mayBeOverdue(group, policy)) {
-            alike.silentCount++;
-            alike.silent.offer(new GroupRuns(group, presence, facts));
+        JobPolicy policy = groupPolicy.jobPolicy();
+        Bucket bucket = findOrCreateBucket(group, groupPolicy);
+        BucketKey bucketKey = bucket.bucketKey;
+        if (bucketKey.groupPolicy.checkKeyHash() == 0
+                && (!bucketKey.isOneOff || policy.usesLearnedInterval())
+                && prefilter.mayBeOverdue(group, policy)) {
+            bucket.overdueCount++;
+            bucket.overdue.offer(new GroupRuns(group, presence, groupPolicy));
         }
-        alike.count++;
-        alike.areSingleRuns &= presence == GroupRuns.Presence.STORED && isSingleRun(group);
-        if (group.lastRunNanos() >= alike.droppedBeforeNanos) {
-            alike.latest.add(new GroupRuns(group, presence, kind.facts.address() == 0 ? facts : kind.facts));
-            if (alike.latest.size() >= 10 * alike.max()) {
-                alike.trim();
+        bucket.count++;
+        bucket.areSingleRuns &= presence == GroupRuns.Presence.STORED && isSingleRun(group);
+        if (group.lastRunNanos() >= bucket.droppedBeforeNanos) {
+            bucket.latest.add(new GroupRuns(group, presence, bucketKey.groupPolicy.checkKeyHash() == 0 ? groupPolicy : bucketKey.groupPolicy));
+            if (bucket.latest.size() >= 10 * bucket.capacity()) {
+                bucket.trimToCapacity();
             }
         }
     }
 
     private static boolean isSingleRun(Group group) {
-        return group.pace().longestPauseSeconds() == 0
+        return group.runIntervals().longestGapSeconds() == 0
                 && group.lastRunNanos() != 0
                 && group.runs().warnings().isEmpty()
                 && group.runs().processes().runs().isEmpty();
     }
 
-    private Alike find(Group group, GroupPolicy facts) {
-        Alike known = facts.address() == 0 ? null : byAddress.get(facts.address());
-        if (known != null && known.kind.facts.hasSettingsOf(facts)) {
-            return known;
+    private Bucket findOrCreateBucket(Group group, GroupPolicy groupPolicy) {
+        Bucket cached = groupPolicy.checkKeyHash() == 0 ? null : bucketsByCheckKey.get(groupPolicy.checkKeyHash());
+        if (cached != null && cached.bucketKey.groupPolicy.hasSameSettings(groupPolicy)) {
+            return cached;
         }
-        Kind kind = kindOf(group, facts);
-        Alike alike =
-                previous != null && previous.kind.equals(kind) ? previous : byFacts.computeIfAbsent(kind, Alike::new);
-        previous = alike;
-        if (kind.facts.address() != 0) {
-            byAddress.put(facts.address(), alike);
+        BucketKey bucketKey = bucketKeyOf(group, groupPolicy);
+        Bucket bucket =
+                previousBucket != null && previousBucket.bucketKey.equals(bucketKey) ? previousBucket : buckets.computeIfAbsent(bucketKey, Bucket::new);
+        previousBucket = bucket;
+        if (bucketKey.groupPolicy.checkKeyHash() != 0) {
+            bucketsByCheckKey.put(groupPolicy.checkKeyHash(), bucket);
         }
-        return alike;
+        return bucket;
     }
 
     /**
      * Returns the key of the bucket in which a group is sampled. Once there are many buckets, the only group of a check
      * is treated as having no wildcard, and the only group of a team or environment as a recurring check.
      */
-    private Kind kindOf(Group group, GroupPolicy facts) {
-        if (facts.address() != 0 && !(hasManyKinds() && addressCensus.isUnique(facts.address()))) {
-            return new Kind(facts, List.of(), /* isOneOff= */ false);
+    private BucketKey bucketKeyOf(Group group, GroupPolicy groupPolicy) {
+        if (groupPolicy.checkKeyHash() != 0 && !(hasManyBuckets() && checkKeyHashes.isUnique(groupPolicy.checkKeyHash()))) {
+            return new BucketKey(groupPolicy, List.of(), /* isOneOff= */ false);
         }
-        JobPolicy policy = facts.policy();
-        long gapNanos = policy.isLearned()
-                ? CheckRuns.DEFAULT_GAP.toNanos()
+        JobPolicy policy = groupPolicy.jobPolicy();
+        long runWindowNanos = policy.usesLearnedInterval()
+                ? CheckRuns.DEFAULT_RUN_WINDOW.toNanos()
                 : policy.interval().toNanos() / 2;
-        if (policy.isAutomatic() && !GroupRuns.mayHaveRepeated(group, gapNanos)) {
-            List<Label> scope = KeyPatterns.scope(group.key());
-            if (scope.isEmpty() || !(hasManyKinds() && scopeCensus.isUnique(scope.hashCode()))) {
-                return new Kind(facts.withoutAddress(), scope, /* isOneOff= */ true);
+        if (policy.usesAutomaticGrouping() && !GroupRuns.mayHaveMultipleRuns(group, runWindowNanos)) {
+            List<Label> scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
+            if (scope.isEmpty() || !(hasManyBuckets() && scopeHashes.isUnique(scope.hashCode()))) {
+                return new BucketKey(groupPolicy.withoutCheckKeyHash(), scope, /* isOneOff= */ true);
             }
         }
-        return new Kind(facts.withoutAddress(), List.of(), /* isOneOff= */ false);
+        return new BucketKey(groupPolicy.withoutCheckKeyHash(), List.of(), /* isOneOff= */ false);
     }
 
-    private boolean hasManyKinds() {
-        return byFacts.size() >= KINDS_MAX;
+    private boolean hasManyBuckets() {
+        return buckets.size() >= BUCKETS_MAX;
     }
 
     /** Appends the selected groups to {@code groups}, with equal policies adjacent, and returns the counts. */
-    Counts finish(List<GroupRuns> groups) {
+    Counts collectInto(List<GroupRuns> groups) {
         groups.addAll(kept);
-        Set<Long> troubled = kept.stream().map(each -> each.facts().address()).collect(Collectors.toSet());
-        int omitted = 0;
-        int omittedSilent = 0;
-        for (Alike alike : byFacts.values()) {
-            alike.trim();
-            if (alike.kind.facts.address() != 0) {
-                if (hasManyKinds() && !troubled.contains(alike.kind.facts.address())) {
-                    alike.dropMiddle();
+        Set<Long> keptCheckKeys = kept.stream().map(each -> each.groupPolicy().checkKeyHash()).collect(Collectors.toSet());
+        int omittedChecks = 0;
+        int omittedOverdue = 0;
+        for (Bucket bucket : buckets.values()) {
+            bucket.trimToCapacity();
+            if (bucket.bucketKey.groupPolicy.checkKeyHash() != 0) {
+                if (hasManyBuckets() && !keptCheckKeys.contains(bucket.bucketKey.groupPolicy.checkKeyHash())) {
+                    bucket.keepFirstAndLatest();
                 }
-                groups.addAll(alike.latest);
+                groups.addAll(bucket.latest);
                 continue;
             }
-            Map<GroupingKey, GroupRuns> chosen = new HashMap<>();
-            alike.silent.sorted().forEach(each -> chosen.put(each.key(), each));
-            alike.latest.forEach(each -> chosen.put(each.key(), each));
-            groups.addAll(chosen.values());
-            JobPolicy policy = alike.kind.facts.policy();
-            omitted += alike.count - chosen.size();
-            if (alike.silentCount > SILENT_MAX && !policy.isLearned() && !policy.isShared()) {
-                omittedSilent += alike.silentCount
-                        - (int) chosen.values().stream()
-                                .filter(each -> silence.mayBeOverdue(each.group(), policy))
+            Map<GroupingKey, GroupRuns> selected = new HashMap<>();
+            bucket.overdue.toSortedList().forEach(each -> selected.put(each.key(), each));
+            bucket.latest.forEach(each -> selected.put(each.key(), each));
+            groups.addAll(selected.values());
+            JobPolicy policy = bucket.bucketKey.groupPolicy.jobPolicy();
+            omittedChecks += bucket.count - selected.size();
+            if (bucket.overdueCount > OVERDUE_MAX && !policy.usesLearnedInterval() && !policy.hasSharedSchedule()) {
+                omittedOverdue += bucket.overdueCount
+                        - (int) selected.values().stream()
+                                .filter(each -> prefilter.mayBeOverdue(each.group(), policy))
                                 .count();
             }
         }
-        return new Counts(stored, omitted, omittedSilent);
+        return new Counts(storedGroups, omittedChecks, omittedOverdue);
     }
 }

@@ -33,11 +33,11 @@ import org.slf4j.LoggerFactory;
  * about check keys, so their definition can change in any release.
  */
 public record RunPruner(
-        Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
-    public static final long PAUSE_MILLIS = 60_000;
+        Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+    public static final long INTERVAL_MILLIS = 60_000;
 
     /** The minimum number of removable tombstones that justifies a Raft log entry. */
-    private static final int FORGOTTEN_MIN = 20;
+    private static final int PRUNED_MIN = 20;
 
     /**
      * The number of job intervals for which a check's tombstones are kept. A new host has run again by then, even over
@@ -48,26 +48,26 @@ public record RunPruner(
     private static final Logger logger = LoggerFactory.getLogger(RunPruner.class);
 
     /**
-     * Prunes unneeded tombstones, blocking until the command completes. Call it every {@link #PAUSE_MILLIS}
+     * Prunes unneeded tombstones, blocking until the command completes. Call it every {@link #INTERVAL_MILLIS}
      * milliseconds.
      */
     public void run(Instant now) {
-        StateView view = latest.get();
-        if (view.format() < LogFormat.CHECKS || !leads.getAsBoolean()) {
+        StateView view = latestView.get();
+        if (view.logFormat() < LogFormat.CHECKS || !isLeader.getAsBoolean()) {
             return;
         }
-        Set<GroupingKey> needless = new TreeSet<>();
-        view.history().gone().byKey().forEachEntry((key, group) -> needless.add(key));
+        Set<GroupingKey> prunable = new TreeSet<>();
+        view.history().tombstones().byKey().forEachEntry((key, group) -> prunable.add(key));
         JobReader reader = new JobReader(view, Permissions.ALL, now);
-        for (String job : needless.stream().map(GroupingKey::job).distinct().toList()) {
-            forEachNeeded(
-                    new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllGone= */ true), now),
-                    needless::remove);
+        for (String job : prunable.stream().map(GroupingKey::job).distinct().toList()) {
+            forEachGroupToKeep(
+                    new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ true), now),
+                    prunable::remove);
         }
         try {
-            if (needless.size() >= FORGOTTEN_MIN) {
+            if (prunable.size() >= PRUNED_MIN) {
                 append.apply(new Command.DeleteGroups(
-                                List.copyOf(needless),
+                                List.copyOf(prunable),
                                 Command.Purpose.FORGET,
                                 OptionalLong.of(view.position().sequence()),
                                 false))
@@ -78,29 +78,29 @@ public record RunPruner(
         }
     }
 
-    private static void forEachNeeded(JobEvaluation verdict, Consumer<GroupingKey> action) {
-        List<CheckRuns> latestFirst = new ArrayList<>(verdict.checks());
+    private static void forEachGroupToKeep(JobEvaluation evaluation, Consumer<GroupingKey> action) {
+        List<CheckRuns> latestFirst = new ArrayList<>(evaluation.checks());
         latestFirst.sort(
-                Comparator.comparingLong(check -> -check.check().latest().latestNanos()));
-        Set<JobPolicy.Plan> statedPlans = new HashSet<>();
-        Map<List<?>, Integer> seen = new HashMap<>();
+                Comparator.comparingLong(check -> -check.check().latestGroup().lastActivityNanos()));
+        Set<JobPolicy.ScheduleKey> declaredSchedules = new HashSet<>();
+        Map<List<?>, Integer> checkCounts = new HashMap<>();
         for (CheckRuns check : latestFirst) {
-            long age = ChronoUnit.NANOS.between(Instant.EPOCH, verdict.now())
-                    - check.check().latest().latestNanos();
-            boolean isLasting = check.check().exists()
+            long age = ChronoUnit.NANOS.between(Instant.EPOCH, evaluation.now())
+                    - check.check().latestGroup().lastActivityNanos();
+            boolean isRecurring = check.check().exists()
                     && !check.isOneOff()
-                    && (age < JobReader.UNEXPECTED_NANOS
+                    && (age < JobReader.EXPIRED_RETENTION_NANOS
                             || check.policy().schedule().isPresent()
-                            || check.check().stated().isPresent());
-            boolean isLastToState = !Check.stating(check.check().groups()).isEmpty()
-                    && statedPlans.add(check.policy().plan());
-            if (seen.merge(List.of(check.family(), check.isOneOff()), 1, Integer::sum) <= RunTimeline.LENGTH
-                    || isLastToState
-                    || isLasting
-                    || age / (2 * INTERVALS_KEPT) < check.gapNanos()
-                    || verdict.failureOf(check).isPresent()
-                    || verdict.expectationOf(check).filter(ExpectedRun::isOwn).isPresent()) {
-                forEachNeeded(check, action);
+                            || check.check().pingSettings().isPresent());
+            boolean isLastToDeclare = !Check.groupsWithPingSettings(check.check().groups()).isEmpty()
+                    && declaredSchedules.add(check.policy().scheduleKey());
+            if (checkCounts.merge(List.of(check.scheduleScope(), check.isOneOff()), 1, Integer::sum) <= RunTimeline.LENGTH
+                    || isLastToDeclare
+                    || isRecurring
+                    || age / (2 * INTERVALS_KEPT) < check.runWindowNanos()
+                    || evaluation.failureOf(check).isPresent()
+                    || evaluation.expectedRunOf(check).filter(ExpectedRun::isPerCheck).isPresent()) {
+                forEachGroupToKeep(check, action);
             }
         }
     }
@@ -109,32 +109,32 @@ public record RunPruner(
      * Visits the groups that a check still needs: the latest groups, the latest success and failure of each result
      * source, and groups with settings that later groups lack.
      */
-    private static void forEachNeeded(CheckRuns check, Consumer<GroupingKey> action) {
+    private static void forEachGroupToKeep(CheckRuns check, Consumer<GroupingKey> action) {
         List<GroupRuns> groups = check.check().groups();
         groups.stream()
                 .skip(Math.max(0, groups.size() - RunTimeline.LENGTH))
                 .map(GroupRuns::key)
                 .forEach(action);
         Map<List<?>, GroupingKey> lastResults = new HashMap<>();
-        check.reports()
-                .forEach(report ->
-                        lastResults.put(List.of(report.source(), report.isFailure(), report.counts()), report.key()));
+        check.results()
+                .forEach(result ->
+                        lastResults.put(List.of(result.source(), result.isFailure(), result.affectsState()), result.key()));
         lastResults.values().forEach(action);
         // When pods die one after another, the oldest unfinished start reveals the failure.
         check.runningSince()
                 .ifPresent(since -> groups.stream()
-                        .filter(each -> !each.pings().open().isEmpty()
-                                && !Instant.ofEpochSecond(0, each.latestNanos()).isBefore(since))
+                        .filter(each -> !each.pings().openStarts().isEmpty()
+                                && !Instant.ofEpochSecond(0, each.lastActivityNanos()).isBefore(since))
                         .map(GroupRuns::key)
                         .forEach(action));
-        JobSettings later = JobSettings.NONE;
-        List<GroupRuns> stating = Check.stating(groups);
-        for (int i = stating.size() - 1; i >= 0; i--) {
-            JobSettings both = stating.get(i).group().runs().settings().followedBy(later);
-            if (!both.equals(later)) {
-                action.accept(stating.get(i).key());
+        JobSettings laterSettings = JobSettings.NONE;
+        List<GroupRuns> withSettings = Check.groupsWithPingSettings(groups);
+        for (int i = withSettings.size() - 1; i >= 0; i--) {
+            JobSettings merged = withSettings.get(i).group().runs().settings().combineWithLater(laterSettings);
+            if (!merged.equals(laterSettings)) {
+                action.accept(withSettings.get(i).key());
             }
-            later = both;
+            laterSettings = merged;
         }
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param startNanos when the run started, or 0 if unknown
  * @param timeNanos when the run ended, or when it started if it never finished
  * @param host the host name sent by the client; may be empty
- * @param fault why the run failed, or null if it succeeded
- * @param counts false for a failure that was cleared by deleting its group or changing its rule, and appears only in
+ * @param failure why the run failed, or null if it succeeded
+ * @param affectsState false for a failure that was cleared by deleting its group or changing its rule, and appears only in
  *     the timeline
  */
 record RunResult(
@@ -24,8 +24,8 @@ record RunResult(
         long startNanos,
         long timeNanos,
         String host,
-        @Nullable FailureCause fault,
-        boolean counts) {
+        @Nullable FailureCause failure,
+        boolean affectsState) {
     static final Comparator<RunResult> OLDEST_FIRST = Comparator.comparingLong(RunResult::timeNanos);
 
     /** Pods that start within this time count as parallel, because Kubernetes waits longer before a retry. */
@@ -43,16 +43,16 @@ record RunResult(
         PING;
 
         /** Returns whether each failure from this source is a separate run that counts toward {@code fail_after}. */
-        boolean hasRuns() {
+        boolean countsAsRun() {
             return this != REFUSAL && this != LAST_SUCCESS;
         }
     }
 
     boolean isFailure() {
-        return fault != null;
+        return failure != null;
     }
 
-    long beginNanos() {
+    long startOrEndNanos() {
         return startNanos == 0 ? timeNanos : startNanos;
     }
 
@@ -60,46 +60,46 @@ record RunResult(
      * Merges overlapping results from one source into one result per run, which is a failure if any merged result
      * failed. Input and output are ordered oldest first.
      */
-    static List<RunResult> runs(List<RunResult> reports, JobPolicy policy) {
+    static List<RunResult> mergeOverlapping(List<RunResult> results, JobPolicy policy) {
         List<RunResult> runs = new ArrayList<>();
         long firstEnd = 0;
-        for (RunResult report : reports) {
+        for (RunResult result : results) {
             RunResult last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-            boolean wouldHide = last != null && last.isFailure() && !report.isFailure();
+            boolean wouldHideFailure = last != null && last.isFailure() && !result.isFailure();
             if (last == null
-                    || report.repeats(last)
-                    || report.beginNanos()
-                            > (wouldHide ? last.timeNanos + report.startsBeside(last, policy) : firstEnd)) {
-                runs.add(report);
-                firstEnd = report.timeNanos;
-            } else if (!wouldHide) {
-                runs.set(runs.size() - 1, report);
+                    || result.isRerunOf(last)
+                    || result.startOrEndNanos()
+                            > (wouldHideFailure ? last.timeNanos + result.parallelStartWindowNanos(last, policy) : firstEnd)) {
+                runs.add(result);
+                firstEnd = result.timeNanos;
+            } else if (!wouldHideFailure) {
+                runs.set(runs.size() - 1, result);
             }
         }
         return runs;
     }
 
     /** Returns how long after an unfinished pod this result's pod may start, and still belong to the same run. */
-    private long startsBeside(RunResult earlier, JobPolicy policy) {
+    private long parallelStartWindowNanos(RunResult earlier, JobPolicy policy) {
         if (!earlier.isUnfinished() || key.equals(earlier.key)) {
             return 0;
         }
-        String number = policy.runNumber(key);
-        boolean mayBeParallel = policy.isAutomatic()
-                ? !number.isEmpty() && number.equals(policy.runNumber(earlier.key))
+        String buildNumber = policy.buildNumberOf(key);
+        boolean mayBeParallel = policy.usesAutomaticGrouping()
+                ? !buildNumber.isEmpty() && buildNumber.equals(policy.buildNumberOf(earlier.key))
                 : startNanos != 0;
         return mayBeParallel ? BACKOFF_NANOS : 0;
     }
 
     private boolean isUnfinished() {
-        return fault != null && fault.cause() == FailureCause.Cause.UNFINISHED;
+        return failure != null && failure.cause() == FailureCause.Cause.UNFINISHED;
     }
 
     /**
      * Returns whether this result is a later run of the same group as {@code earlier}. A group's runs are sequential,
      * except for OTLP processes, which share a group, and unfinished runs.
      */
-    private boolean repeats(RunResult earlier) {
+    private boolean isRerunOf(RunResult earlier) {
         return key.equals(earlier.key) && source != Source.PROCESS && !earlier.isUnfinished();
     }
 }

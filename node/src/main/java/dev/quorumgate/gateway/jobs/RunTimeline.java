@@ -43,40 +43,40 @@ final class RunTimeline {
     private final Optional<Job.Expectation> expectation;
     private final Instant now;
     private final boolean isRunning;
-    private final long gap;
+    private final long burstGapSeconds;
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
 
-    private final Set<Long> reported = new HashSet<>();
+    private final Set<Long> resultTimes = new HashSet<>();
 
     /**
      * The time before which the timeline is unreliable, because some group has evicted older failures from its history.
      */
-    private long horizon;
+    private long cutoffSeconds;
 
     /**
      * Pushes that arrived close together.
      *
-     * @param cells the results for each timeline bar. A burst has several bars if a check ran more than once within it
+     * @param bars the results for each timeline bar. A burst has several bars if a check ran more than once within it
      */
-    private record Burst(long first, long last, List<List<RunResult>> cells) {
-        Burst(long first, long last) {
-            this(first, last, new ArrayList<>());
+    private record Burst(long firstPush, long lastPush, List<List<RunResult>> bars) {
+        Burst(long firstPush, long lastPush) {
+            this(firstPush, lastPush, new ArrayList<>());
         }
 
         /** Returns the earliest start time in the burst, because a long run is on time if it started on time. */
-        long begin() {
-            return cells.stream()
+        long earliestStart() {
+            return bars.stream()
                     .flatMap(List::stream)
                     .filter(RunTimeline::hasDuration)
-                    .mapToLong(report -> seconds(report.startNanos()))
-                    .reduce(first, Math::min);
+                    .mapToLong(result -> toSeconds(result.startNanos()))
+                    .reduce(firstPush, Math::min);
         }
 
-        List<RunResult> cell(int position) {
-            while (cells.size() <= position) {
-                cells.add(new ArrayList<>());
+        List<RunResult> getOrCreateBar(int position) {
+            while (bars.size() <= position) {
+                bars.add(new ArrayList<>());
             }
-            return cells.get(position);
+            return bars.get(position);
         }
     }
 
@@ -86,77 +86,77 @@ final class RunTimeline {
         this.expectation = expectation;
         this.now = now;
         this.isRunning = checks.stream().anyMatch(check -> check.runningSince().isPresent());
-        this.gap = burstGap();
+        this.burstGapSeconds = computeBurstGap();
         history.ifPresent(this::addBursts);
-        checks.forEach(this::add);
+        checks.forEach(this::addResults);
     }
 
     /** Returns a check's run times, or empty if its successful pushes were not recorded. */
-    static Optional<PushHistory> historyOf(CheckRuns check) {
+    static Optional<PushHistory> pushHistoryOf(CheckRuns check) {
         boolean isComplete = check.check().groups().size() > 1
-                || check.reports().stream()
-                        .anyMatch(report -> report.source() == RunResult.Source.PING
-                                || report.source() == RunResult.Source.PROCESS);
+                || check.results().stream()
+                        .anyMatch(result -> result.source() == RunResult.Source.PING
+                                || result.source() == RunResult.Source.PROCESS);
         return isComplete
-                ? Placeholders.history(check.reports().stream()
-                        .map(report -> seconds(report.timeNanos()))
+                ? Placeholders.buildPushHistory(check.results().stream()
+                        .map(result -> toSeconds(result.timeNanos()))
                         .toList())
-                : check.check().latest().group().runs().times();
+                : check.check().latestGroup().group().runs().pushTimes();
     }
 
     /**
      * Returns the timeline of a whole job, oldest run first.
      *
-     * @param hasSeveral true if the job has several expected runs, so that one check may be overdue while others have
+     * @param hasSeveralExpected true if the job has several expected runs, so that one check may be overdue while others have
      *     run
      */
-    List<PastRun> ofJob(boolean hasSeveral) {
-        return runs(!hasSeveral && isAwaited(), history.isPresent());
+    List<PastRun> buildForJob(boolean hasSeveralExpected) {
+        return buildRuns(!hasSeveralExpected && isNextRunPending(), history.isPresent());
     }
 
     /** Returns the timeline of one check, oldest run first. No runs count as missed before the check's first report. */
-    List<PastRun> ofCheck() {
-        return runs(isAwaited(), /* beginsWithSchedule= */ false);
+    List<PastRun> buildForCheck() {
+        return buildRuns(isNextRunPending(), /* beginsWithSchedule= */ false);
     }
 
-    private boolean isAwaited() {
+    private boolean isNextRunPending() {
         return expectation
-                .filter(known -> !known.due().isOverdue(now)
-                        && (known.cron().isEmpty() || isRunning || !isMissed(known, known.due(), now.getEpochSecond())))
+                .filter(expected -> !expected.due().isOverdue(now)
+                        && (expected.cron().isEmpty() || isRunning || !isMissed(expected, expected.due(), now.getEpochSecond())))
                 .isPresent();
     }
 
     /** Returns the latest reported and missed runs, oldest first. */
-    private List<PastRun> runs(boolean isAwaited, boolean beginsWithSchedule) {
+    private List<PastRun> buildRuns(boolean isNextRunPending, boolean beginsWithSchedule) {
         List<PastRun> runs = new ArrayList<>();
-        long since = expectation.map(Job.Expectation::since).orElse(0L);
+        long since = expectation.map(Job.Expectation::sinceSeconds).orElse(0L);
         // Rounded up, so that a run is missed as soon as it is overdue.
         long next = now.minusNanos(1).getEpochSecond() + 1;
         for (Burst burst : bursts.descendingMap().values()) {
-            if (runs.size() >= LENGTH || burst.last < horizon) {
+            if (runs.size() >= LENGTH || burst.lastPush < cutoffSeconds) {
                 break;
             }
-            if (burst.cells.isEmpty() && (reported.contains(burst.last) || (burst.first >= next && !runs.isEmpty()))) {
+            if (burst.bars.isEmpty() && (resultTimes.contains(burst.lastPush) || (burst.firstPush >= next && !runs.isEmpty()))) {
                 continue; // part of a run whose bar is in another burst
             }
             // Without a push history, unrecorded runs may have occurred between the known runs.
-            if (expectation.isPresent() && (runs.isEmpty() ? !isAwaited : history.isPresent())) {
+            if (expectation.isPresent() && (runs.isEmpty() ? !isNextRunPending : history.isPresent())) {
                 runs.addAll(
-                        0, missed(expectation.get(), runs.isEmpty() ? burst.last : Math.max(burst.last, since), next));
+                        0, findMissedRuns(expectation.get(), runs.isEmpty() ? burst.lastPush : Math.max(burst.lastPush, since), next));
             }
-            runs.addAll(0, runsOf(burst));
-            next = burst.begin();
+            runs.addAll(0, toPastRuns(burst));
+            next = burst.earliestStart();
         }
-        if (runs.size() < LENGTH && horizon == 0 && since > 0 && (runs.isEmpty() ? !isAwaited : beginsWithSchedule)) {
-            runs.addAll(0, missed(expectation.orElseThrow(), since, next));
+        if (runs.size() < LENGTH && cutoffSeconds == 0 && since > 0 && (runs.isEmpty() ? !isNextRunPending : beginsWithSchedule)) {
+            runs.addAll(0, findMissedRuns(expectation.orElseThrow(), since, next));
         }
         return List.copyOf(runs.subList(Math.max(0, runs.size() - LENGTH), runs.size()));
     }
 
-    private long burstGap() {
+    private long computeBurstGap() {
         long longest = history.stream()
-                .flatMap(known -> known.pauses().stream())
-                .mapToLong(PushHistory.Pause::seconds)
+                .flatMap(pushes -> pushes.gaps().stream())
+                .mapToLong(PushHistory.Gap::seconds)
                 .max()
                 .orElse(0);
         return Stream.concat(
@@ -169,17 +169,17 @@ final class RunTimeline {
     }
 
     private void addBursts(PushHistory pushes) {
-        List<PushHistory.Pause> between =
-                pushes.pauses().stream().filter(pause -> pause.seconds() >= gap).toList();
-        long last = pushes.last();
-        for (int i = between.size() - 1; i >= 0 && bursts.size() < LENGTH; i--) {
-            bursts.put(between.get(i).end(), new Burst(between.get(i).end(), last));
-            last = between.get(i).start();
+        List<PushHistory.Gap> gaps =
+                pushes.gaps().stream().filter(pause -> pause.seconds() >= burstGapSeconds).toList();
+        long last = pushes.lastPushSeconds();
+        for (int i = gaps.size() - 1; i >= 0 && bursts.size() < LENGTH; i--) {
+            bursts.put(gaps.get(i).end(), new Burst(gaps.get(i).end(), last));
+            last = gaps.get(i).start();
         }
         if (bursts.size() < LENGTH) {
-            bursts.put(pushes.first(), new Burst(pushes.first(), last));
+            bursts.put(pushes.firstPushSeconds(), new Burst(pushes.firstPushSeconds(), last));
         } else {
-            horizon = bursts.firstKey();
+            cutoffSeconds = bursts.firstKey();
         }
     }
 
@@ -187,113 +187,113 @@ final class RunTimeline {
      * Adds a check's results to the timeline. Each end ping is a run, and other results join the ping of the same run,
      * if any.
      */
-    private void add(CheckRuns check) {
-        check.reports().stream()
-                .filter(report -> report.source().hasRuns())
-                .forEach(report -> reported.add(seconds(report.timeNanos())));
-        check.check().groups().forEach(group -> horizon = Math.max(horizon, seconds(group.horizonNanos())));
-        Map<RunResult.Source, List<RunResult>> bySource = check.reports().stream()
-                .filter(report -> report.isFailure() || report.source().hasRuns())
+    private void addResults(CheckRuns check) {
+        check.results().stream()
+                .filter(result -> result.source().countsAsRun())
+                .forEach(result -> resultTimes.add(toSeconds(result.timeNanos())));
+        check.check().groups().forEach(group -> cutoffSeconds = Math.max(cutoffSeconds, toSeconds(group.evictedBeforeNanos())));
+        Map<RunResult.Source, List<RunResult>> bySource = check.results().stream()
+                .filter(result -> result.isFailure() || result.source().countsAsRun())
                 .collect(Collectors.groupingBy(RunResult::source));
         NavigableMap<Long, List<RunResult>> pings =
-                place(check, RunResult.runs(bySource.getOrDefault(RunResult.Source.PING, List.of()), check.policy()));
-        place(
+                assignToBars(check, RunResult.mergeOverlapping(bySource.getOrDefault(RunResult.Source.PING, List.of()), check.policy()));
+        assignToBars(
                 check,
                 Stream.of(
-                                RunResult.runs(
+                                RunResult.mergeOverlapping(
                                         bySource.getOrDefault(RunResult.Source.PROCESS, List.of()), check.policy()),
                                 bySource.getOrDefault(RunResult.Source.CONDITION, List.of()),
                                 bySource.getOrDefault(RunResult.Source.REFUSAL, List.of()))
                         .flatMap(List::stream)
                         .sorted(RunResult.OLDEST_FIRST)
-                        .filter(report -> !joinsPing(report, pings))
+                        .filter(result -> !tryAttachToPing(result, pings))
                         .toList());
         for (RunResult stale : bySource.getOrDefault(RunResult.Source.LAST_SUCCESS, List.of())) {
-            long last = burstOf(stale).first;
-            bursts.subMap(Math.min(last, seconds(stale.beginNanos())), last + 1)
+            long last = findOrCreateBurst(stale).firstPush;
+            bursts.subMap(Math.min(last, toSeconds(stale.startOrEndNanos())), last + 1)
                     .values()
-                    .forEach(burst -> burst.cell(0)
+                    .forEach(burst -> burst.getOrCreateBar(0)
                             .add(new RunResult(
                                     stale.source(),
                                     stale.key(),
                                     0,
-                                    TimeUnit.SECONDS.toNanos(burst.last),
+                                    TimeUnit.SECONDS.toNanos(burst.lastPush),
                                     "",
-                                    stale.fault(),
+                                    stale.failure(),
                                     true)));
         }
     }
 
-    private boolean joinsPing(RunResult report, NavigableMap<Long, List<RunResult>> pings) {
-        Optional<List<RunResult>> cell = Stream.of(
-                        pings.ceilingEntry(report.timeNanos()), pings.floorEntry(report.timeNanos()))
+    private boolean tryAttachToPing(RunResult result, NavigableMap<Long, List<RunResult>> pings) {
+        Optional<List<RunResult>> bar = Stream.of(
+                        pings.ceilingEntry(result.timeNanos()), pings.floorEntry(result.timeNanos()))
                 .filter(ping -> ping != null
-                        && (Math.abs(seconds(ping.getKey() - report.timeNanos())) < Math.max(gap, PUSH_TO_PING_SECONDS)
-                                || (ping.getKey() > report.timeNanos()
-                                        && ping.getValue().get(0).beginNanos() <= report.timeNanos())))
+                        && (Math.abs(toSeconds(ping.getKey() - result.timeNanos())) < Math.max(burstGapSeconds, PUSH_TO_PING_SECONDS)
+                                || (ping.getKey() > result.timeNanos()
+                                        && ping.getValue().get(0).startOrEndNanos() <= result.timeNanos())))
                 .map(Map.Entry::getValue)
                 .findFirst();
-        cell.ifPresent(reports -> reports.add(report));
-        return cell.isPresent();
+        bar.ifPresent(results -> results.add(result));
+        return bar.isPresent();
     }
 
     /**
      * Assigns results to timeline bars, and returns the bars by result time. A run can have many pushes, but only one
      * end ping.
      */
-    private NavigableMap<Long, List<RunResult>> place(CheckRuns check, List<RunResult> reports) {
+    private NavigableMap<Long, List<RunResult>> assignToBars(CheckRuns check, List<RunResult> results) {
         Map<GroupingKey, Long> firstRuns =
-                check.check().hasContainers() ? check.check().firstRuns() : Map.of();
+                check.check().hasAutoMergedGroups() ? check.check().firstRunNanosByGroup() : Map.of();
         GroupingKey previousKey = null;
-        NavigableMap<Long, List<RunResult>> cells = new TreeMap<>();
-        long previous = -1;
+        NavigableMap<Long, List<RunResult>> bars = new TreeMap<>();
+        long previousBurstStart = -1;
         boolean hasFailed = false;
         int position = 0;
-        for (RunResult report : reports) {
-            Burst burst = burstOf(report);
+        for (RunResult result : results) {
+            Burst burst = findOrCreateBurst(result);
             // A container that reported in an earlier run is a replica, not a retry.
-            long firstRun = seconds(firstRuns.getOrDefault(report.key(), 0L));
-            boolean isReplica = firstRun != 0 && firstRun < burst.first && !Objects.equals(report.key(), previousKey);
+            long firstRun = toSeconds(firstRuns.getOrDefault(result.key(), 0L));
+            boolean isReplica = firstRun != 0 && firstRun < burst.firstPush && !Objects.equals(result.key(), previousKey);
             boolean isNewRun =
-                    !isReplica && (report.source() == RunResult.Source.PING || report.isFailure() != hasFailed);
-            position = burst.first != previous ? 0 : position + (isNewRun ? 1 : 0);
-            previousKey = report.key();
-            previous = burst.first;
-            hasFailed = report.isFailure();
-            burst.cell(position).add(report);
-            cells.put(report.timeNanos(), burst.cell(position));
+                    !isReplica && (result.source() == RunResult.Source.PING || result.isFailure() != hasFailed);
+            position = burst.firstPush != previousBurstStart ? 0 : position + (isNewRun ? 1 : 0);
+            previousKey = result.key();
+            previousBurstStart = burst.firstPush;
+            hasFailed = result.isFailure();
+            burst.getOrCreateBar(position).add(result);
+            bars.put(result.timeNanos(), burst.getOrCreateBar(position));
         }
-        return cells;
+        return bars;
     }
 
-    private Burst burstOf(RunResult report) {
-        long time = seconds(report.timeNanos());
+    private Burst findOrCreateBurst(RunResult result) {
+        long time = toSeconds(result.timeNanos());
         Map.Entry<Long, Burst> before = bursts.floorEntry(time);
         // The push history records the first export of an OTLP process.
         if (before != null
-                && (time < before.getValue().last + gap
-                        || (report.source() == RunResult.Source.PROCESS
-                                && before.getValue().last >= seconds(report.beginNanos())))) {
+                && (time < before.getValue().lastPush + burstGapSeconds
+                        || (result.source() == RunResult.Source.PROCESS
+                                && before.getValue().lastPush >= toSeconds(result.startOrEndNanos())))) {
             return before.getValue();
         }
         Map.Entry<Long, Burst> after = bursts.higherEntry(time);
-        return after != null && after.getKey() - time < gap
+        return after != null && after.getKey() - time < burstGapSeconds
                 ? after.getValue()
                 : bursts.computeIfAbsent(time, any -> new Burst(time, time));
     }
 
-    private static List<PastRun> runsOf(Burst burst) {
-        return burst.cells.isEmpty()
+    private static List<PastRun> toPastRuns(Burst burst) {
+        return burst.bars.isEmpty()
                 ? List.of(new PastRun(
                         PastRun.Result.OK,
-                        Instant.ofEpochSecond(burst.last),
+                        Instant.ofEpochSecond(burst.lastPush),
                         Optional.empty(),
                         "",
                         Optional.empty(),
                         "",
                         ""))
-                : burst.cells.stream()
-                        .map(RunTimeline::runOf)
+                : burst.bars.stream()
+                        .map(RunTimeline::toPastRun)
                         .sorted(Comparator.comparing(PastRun::time))
                         .toList();
     }
@@ -302,40 +302,40 @@ final class RunTimeline {
      * Combines the results of one run into a {@link PastRun}, represented by the latest failure, or by the latest
      * result if none failed.
      */
-    static PastRun runOf(List<RunResult> cell) {
-        RunResult shown =
-                Collections.max(cell, Comparator.comparing(RunResult::isFailure).thenComparing(RunResult.OLDEST_FIRST));
-        FailureCause fault = shown.fault();
+    static PastRun toPastRun(List<RunResult> bar) {
+        RunResult representative =
+                Collections.max(bar, Comparator.comparing(RunResult::isFailure).thenComparing(RunResult.OLDEST_FIRST));
+        FailureCause failure = representative.failure();
         return new PastRun(
-                fault == null ? PastRun.Result.OK : PastRun.Result.FAILED,
+                failure == null ? PastRun.Result.OK : PastRun.Result.FAILED,
                 Instant.ofEpochSecond(
-                        0, Collections.max(cell, RunResult.OLDEST_FIRST).timeNanos()),
-                cell.stream()
+                        0, Collections.max(bar, RunResult.OLDEST_FIRST).timeNanos()),
+                bar.stream()
                         .filter(RunTimeline::hasDuration)
                         .map(each -> Duration.ofNanos(each.timeNanos() - each.startNanos()))
                         .max(Comparator.naturalOrder()),
-                fault == null ? "" : fault.reason(),
-                Optional.of(shown.key()),
-                Stream.concat(Stream.of(shown), cell.stream())
+                failure == null ? "" : failure.reason(),
+                Optional.of(representative.key()),
+                Stream.concat(Stream.of(representative), bar.stream())
                         .filter(each ->
-                                each.key().equals(shown.key()) && !each.host().isEmpty())
+                                each.key().equals(representative.key()) && !each.host().isEmpty())
                         .map(RunResult::host)
                         .findFirst()
                         .orElse(""),
-                fault == null || !shown.counts() ? "" : fault.output());
+                failure == null || !representative.affectsState() ? "" : failure.output());
     }
 
-    private static boolean hasDuration(RunResult report) {
-        return report.startNanos() != 0 && report.source() != RunResult.Source.LAST_SUCCESS;
+    private static boolean hasDuration(RunResult result) {
+        return result.startNanos() != 0 && result.source() != RunResult.Source.LAST_SUCCESS;
     }
 
     /** Returns the latest runs missed between two times. A long gap is searched from its end. */
-    private List<PastRun> missed(Job.Expectation expectation, long after, long before) {
+    private List<PastRun> findMissedRuns(Job.Expectation expectation, long after, long before) {
         long interval = Math.max(1, expectation.schedule().interval().toSeconds());
         for (long steps = 2 * LENGTH; ; steps *= 4) {
             long from = after + Math.max(0, (before - after) / interval - steps) * interval;
             List<PastRun> missed = new ArrayList<>();
-            DueTime due = expectation.schedule().after(from).with(expectation.grace());
+            DueTime due = expectation.schedule().nextDueTime(from).withGrace(expectation.grace());
             // After missed runs, the run that is currently due also counts as missed.
             while ((isMissed(expectation, due, before)
                             || (!missed.isEmpty()
@@ -344,7 +344,7 @@ final class RunTimeline {
                                     && due.latest() < before))
                     && missed.size() < (expectation.schedule().isRegular() ? MISSES_SEARCHED_MAX : 1)) {
                 missed.add(PastRun.missed(due.expectedAt(), "", Optional.empty()));
-                due = expectation.schedule().after(due.expected()).with(expectation.grace());
+                due = expectation.schedule().nextDueTime(due.expected()).withGrace(expectation.grace());
             }
             if (from == after || missed.size() >= LENGTH) {
                 return missed.subList(Math.max(0, missed.size() - LENGTH), missed.size());
@@ -360,11 +360,11 @@ final class RunTimeline {
         return due.overdue() < nextRun
                 || expectation
                         .cron()
-                        .filter(cron -> cron.next(due.latest()).expected() <= nextRun)
+                        .filter(cron -> cron.nextOccurrence(due.latest()).expected() <= nextRun)
                         .isPresent();
     }
 
-    private static long seconds(long nanos) {
+    private static long toSeconds(long nanos) {
         return TimeUnit.NANOSECONDS.toSeconds(nanos);
     }
 }

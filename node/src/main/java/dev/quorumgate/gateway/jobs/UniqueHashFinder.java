@@ -20,14 +20,14 @@ final class UniqueHashFinder {
     /** Returns whether the hash occurs exactly once. The hash must be in the sequence. */
     boolean isUnique(long hash) {
         if (sorted == null) {
-            sorted = read();
+            sorted = readSortedHashes();
         }
-        int at = Arrays.binarySearch(sorted, hash);
-        return (at == 0 || sorted[at - 1] != hash) && (at == sorted.length - 1 || sorted[at + 1] != hash);
+        int index = Arrays.binarySearch(sorted, hash);
+        return (index == 0 || sorted[index - 1] != hash) && (index == sorted.length - 1 || sorted[index + 1] != hash);
     }
 
     /** Reads and sorts the hashes. Two copies prove a duplicate, so most further copies are dropped before sorting. */
-    private long[] read() {
+    private long[] readSortedHashes() {
         long[] recent = new long[RECENT_SLOTS];
         int[] copies = new int[RECENT_SLOTS];
         LongStream.Builder hashes = LongStream.builder();

@@ -18,35 +18,35 @@ import java.util.concurrent.Executor;
  */
 public final class MemoryBudget {
     /** The extra pool for small requests is the limit divided by this value. */
-    private static final int RESERVED_PART = 8;
+    private static final int RESERVED_POOL_DIVISOR = 8;
 
     /** A request is small if it uses at most the limit divided by this value. */
-    private static final int SMALL_PART = 64;
+    private static final int SMALL_REQUEST_DIVISOR = 64;
 
     private final long limit;
-    private final long aloneMax;
+    private final long requestBytesMax;
     private final Pool shared;
     private final Pool reserved;
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long waitingBodyBytes;
 
-    private record Waiting(Share share, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> turn) {}
+    private record Waiter(Lease newLease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
 
     /** Creates the budget for parsing request bodies. */
-    public static MemoryBudget forParsing(HeapBudgets plan) {
-        return new MemoryBudget(plan.bytesOf(HeapBudgets.Part.PARSING), plan.parsedAloneBytes());
+    public static MemoryBudget forParsing(HeapBudgets budgets) {
+        return new MemoryBudget(budgets.budgetOf(HeapBudgets.Component.PARSING), budgets.exclusiveParseBytesMax());
     }
 
     /**
      * Creates a budget of {@code limit} bytes.
      *
-     * @param aloneMax the maximum number of bytes that a single request may use
+     * @param requestBytesMax the maximum number of bytes that a single request may use
      */
-    public MemoryBudget(long limit, long aloneMax) {
+    public MemoryBudget(long limit, long requestBytesMax) {
         this.limit = limit;
-        this.aloneMax = aloneMax;
+        this.requestBytesMax = requestBytesMax;
         this.shared = new Pool(limit);
-        this.reserved = new Pool(limit / RESERVED_PART);
+        this.reserved = new Pool(limit / RESERVED_POOL_DIVISOR);
     }
 
     private static final class Pool {
@@ -59,11 +59,11 @@ public final class MemoryBudget {
     }
 
     /** The memory held by one request, which is released on close. Used by one thread at a time. */
-    public final class Share implements AutoCloseable {
+    public final class Lease implements AutoCloseable {
         private Pool pool = reserved;
-        private long own;
-        private long needed;
-        private boolean wasShort;
+        private long heldBytes;
+        private long acquiredBytes;
+        private boolean hasAcquireFailed;
 
         /**
          * Acquires additional memory without waiting. Acquires nothing on failure.
@@ -71,96 +71,96 @@ public final class MemoryBudget {
          * @throws RequestException if too little memory is free (503), or the request exceeds the per-request maximum
          *     (413)
          */
-        public void take(long bytes) {
-            long wanted = needed + bytes;
-            if (wanted > aloneMax) {
+        public void acquire(long bytes) {
+            long targetBytes = acquiredBytes + bytes;
+            if (targetBytes > requestBytesMax) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the request may need " + wanted + " bytes of memory, and this node allows " + aloneMax
+                        "the request may need " + targetBytes + " bytes of memory, and this node allows " + requestBytesMax
                                 + " per request; push less at a time, or give the node more memory ("
                                 + Alarm.HEAP_SETTING + ")");
             }
-            if (wanted > own) {
+            if (targetBytes > heldBytes) {
                 synchronized (MemoryBudget.this) {
-                    if (!grow(wanted, true)) {
-                        wasShort = true;
-                        throw shortage();
+                    if (!tryGrowTo(targetBytes, true)) {
+                        hasAcquireFailed = true;
+                        throw newExhaustedException();
                     }
                 }
             }
-            needed = wanted;
+            acquiredBytes = targetBytes;
         }
 
         /**
-         * Reserves memory for later calls to {@link #take}, as soon as it is free. This lease must be unused.
+         * Reserves memory for later calls to {@link #acquire}, as soon as it is free. This lease must be unused.
          *
          * @param bodyBytes the memory that the request holds while it waits. If waiting requests hold too much, the
          *     future fails with {@link RequestException}
          * @param executor completes the future after a wait
          */
         CompletableFuture<Void> reserve(long bytes, int bodyBytes, Executor executor) {
-            long wanted = Math.min(bytes, aloneMax);
+            long targetBytes = Math.min(bytes, requestBytesMax);
             synchronized (MemoryBudget.this) {
-                wasShort = false;
-                if (grow(wanted, waiting.isEmpty())) {
+                hasAcquireFailed = false;
+                if (tryGrowTo(targetBytes, waiters.isEmpty())) {
                     return CompletableFuture.completedFuture(null);
                 }
                 if (waitingBodyBytes > 2 * limit) {
-                    return CompletableFuture.failedFuture(shortage());
+                    return CompletableFuture.failedFuture(newExhaustedException());
                 }
-                Waiting last = new Waiting(this, wanted, bodyBytes, executor, new CompletableFuture<>());
-                waiting.add(last);
+                Waiter waiter = new Waiter(this, targetBytes, bodyBytes, executor, new CompletableFuture<>());
+                waiters.add(waiter);
                 waitingBodyBytes += bodyBytes;
-                return last.turn;
+                return waiter.granted;
             }
         }
 
         /**
-         * Returns whether {@link #take} has failed since the last {@link #reserve} because other requests held the
+         * Returns whether {@link #acquire} has failed since the last {@link #reserve} because other requests held the
          * memory.
          */
-        boolean wasShort() {
-            return wasShort;
+        boolean hasAcquireFailed() {
+            return hasAcquireFailed;
         }
 
-        private boolean grow(long wanted, boolean mayUseShared) {
-            pool.used -= own;
-            if (wanted <= limit / SMALL_PART && reserved.used + wanted <= reserved.limit) {
+        private boolean tryGrowTo(long targetBytes, boolean mayUseShared) {
+            pool.used -= heldBytes;
+            if (targetBytes <= limit / SMALL_REQUEST_DIVISOR && reserved.used + targetBytes <= reserved.limit) {
                 pool = reserved;
-                own = wanted;
-            } else if (mayUseShared && (shared.used == 0 || shared.used + wanted <= shared.limit)) {
+                heldBytes = targetBytes;
+            } else if (mayUseShared && (shared.used == 0 || shared.used + targetBytes <= shared.limit)) {
                 pool = shared;
-                own = wanted;
+                heldBytes = targetBytes;
             }
-            pool.used += own;
-            return own == wanted;
+            pool.used += heldBytes;
+            return heldBytes == targetBytes;
         }
 
-        private RequestException shortage() {
+        private RequestException newExhaustedException() {
             return new RequestException(
                     RefusalReason.UNAVAILABLE,
-                    "other requests are using " + (shared.used - (pool == shared ? own : 0))
+                    "other requests are using " + (shared.used - (pool == shared ? heldBytes : 0))
                             + " bytes of memory for their bodies; try again soon");
         }
 
         @Override
         public void close() {
-            List<Waiting> next = new ArrayList<>();
+            List<Waiter> admitted = new ArrayList<>();
             synchronized (MemoryBudget.this) {
-                pool.used -= own;
-                own = 0;
-                needed = 0;
-                while (!waiting.isEmpty() && waiting.element().share.grow(waiting.element().bytes, true)) {
-                    waitingBodyBytes -= waiting.element().bodyBytes;
-                    next.add(waiting.remove());
+                pool.used -= heldBytes;
+                heldBytes = 0;
+                acquiredBytes = 0;
+                while (!waiters.isEmpty() && waiters.element().newLease.tryGrowTo(waiters.element().bytes, true)) {
+                    waitingBodyBytes -= waiters.element().bodyBytes;
+                    admitted.add(waiters.remove());
                 }
             }
-            next.forEach(each -> each.executor.execute(() -> each.turn.complete(null)));
+            admitted.forEach(each -> each.executor.execute(() -> each.granted.complete(null)));
         }
     }
 
-    public Share share() {
-        return new Share();
+    public Lease newLease() {
+        return new Lease();
     }
 
     public synchronized long usedBytes() {

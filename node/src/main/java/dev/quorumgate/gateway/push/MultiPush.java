@@ -13,7 +13,7 @@ import java.util.function.Function;
  * The parsed commands of a request that contains several pushes. Every rejection identifies the push that caused it.
  */
 final class MultiPush {
-    private static final String POSITION = "push";
+    private static final String POSITION_DETAIL = "push";
 
     private final List<Command.Push> pushes;
 
@@ -28,17 +28,17 @@ final class MultiPush {
         this.failure = failure;
     }
 
-    static MultiPush of(List<MultiPushItem> parts, Function<MultiPushItem, Command> parser) {
+    static MultiPush parse(List<MultiPushItem> items, Function<MultiPushItem, Command> parser) {
         List<Command.Push> pushes = new ArrayList<>();
-        for (MultiPushItem part : parts) {
+        for (MultiPushItem item : items) {
             try {
-                Command command = parser.apply(part);
+                Command command = parser.apply(item);
                 if (command instanceof Command.RecordFailure failure) {
                     return new MultiPush(pushes, Optional.of(failure));
                 }
                 pushes.add((Command.Push) command);
             } catch (RequestException e) {
-                throw e.with(POSITION, pushes.size()).about(part.labels());
+                throw e.withDetail(POSITION_DETAIL, pushes.size()).withGroup(item.labels());
             }
         }
         return new MultiPush(List.copyOf(pushes), Optional.empty());
@@ -48,14 +48,14 @@ final class MultiPush {
      * Returns the command to replicate. If a push is internally inconsistent, the command only updates that group's
      * failure time, as if the push had been sent alone.
      */
-    Command command() {
+    Command toCommand() {
         return failure.isPresent() ? failure.get() : new Command.PushGroups(pushes);
     }
 
     /** Returns the pushes, or rejects the request if a push is internally inconsistent. */
-    List<Command.Push> pushes() {
+    List<Command.Push> pushesOrThrow() {
         if (failure.isPresent()) {
-            throw refusal(
+            throw toRequestException(
                     failure.get().key(),
                     new Outcome.Rejected(
                             Outcome.Cause.INCONSISTENT, failure.get().reason(), pushes.size()));
@@ -64,23 +64,23 @@ final class MultiPush {
     }
 
     /**
-     * Returns the grouping keys of the pushes, or rejects the request if the outcome of {@link #command} is a
+     * Returns the grouping keys of the pushes, or rejects the request if the outcome of {@link #toCommand} is a
      * rejection.
      */
-    List<GroupingKey> keysIfAccepted(Outcome outcome) {
-        List<GroupingKey> keys = pushes().stream().map(Command.Push::key).toList();
+    List<GroupingKey> acceptedKeysOrThrow(Outcome outcome) {
+        List<GroupingKey> keys = pushesOrThrow().stream().map(Command.Push::key).toList();
         if (outcome instanceof Outcome.Rejected rejected) {
-            throw refusal(keys.get(rejected.position()), rejected);
+            throw toRequestException(keys.get(rejected.position()), rejected);
         }
         return keys;
     }
 
-    private static RequestException refusal(GroupingKey key, Outcome.Rejected rejected) {
-        String where = "; this is push " + rejected.position() + " of the request, to " + key
+    private static RequestException toRequestException(GroupingKey key, Outcome.Rejected rejected) {
+        String context = "; this is push " + rejected.position() + " of the request, to " + key
                 + ", and none of its pushes was stored";
         return RequestException.of(
-                        new Outcome.Rejected(rejected.cause(), rejected.reason() + where, rejected.position()))
-                .with(POSITION, rejected.position())
-                .about(key);
+                        new Outcome.Rejected(rejected.cause(), rejected.reason() + context, rejected.position()))
+                .withDetail(POSITION_DETAIL, rejected.position())
+                .withGroup(key);
     }
 }

@@ -46,10 +46,10 @@ public final class MultiPushItem {
     }
 
     /** Validates the grouping labels like those in a URL path, and returns the push. */
-    Push checked(NameRules rules) {
-        Optional<String> improper = improperName(labels.keySet(), rules);
-        if (improper.isPresent()) {
-            throw new RequestException(RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(improper.get()));
+    Push validate(NameRules rules) {
+        Optional<String> invalidName = findInvalidLabelName(labels.keySet(), rules);
+        if (invalidName.isPresent()) {
+            throw new RequestException(RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(invalidName.get()));
         }
         if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
             throw new RequestException(RefusalReason.MALFORMED, "job name is required");
@@ -58,9 +58,9 @@ public final class MultiPushItem {
     }
 
     /** Returns the first name that is not allowed for a grouping label, if any. */
-    static Optional<String> improperName(Collection<String> names, NameRules rules) {
+    static Optional<String> findInvalidLabelName(Collection<String> names, NameRules rules) {
         return names.stream()
-                .filter(name -> !rules.allowsLabel(name) || name.startsWith(RESERVED_PREFIX))
+                .filter(name -> !rules.isValidLabelName(name) || name.startsWith(RESERVED_PREFIX))
                 .findFirst();
     }
 }

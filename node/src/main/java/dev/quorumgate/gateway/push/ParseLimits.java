@@ -21,7 +21,7 @@ final class ParseLimits {
     /**
      * The memory initially reserved per body byte, which covers the parser, the body itself and some grouping labels.
      */
-    private static final int USUAL_BYTES_PER_BODY_BYTE = ParserMemory.WORST_BYTES_PER_BYTE + 4;
+    private static final int INITIAL_BYTES_PER_BODY_BYTE = ParserMemory.WORST_BYTES_PER_BYTE + 4;
 
     /** Admin port bodies up to this size bypass the memory budget, because the admin port's limits cover them. */
     private static final int OPERATOR_BYTES_MAX = 8 << 20;
@@ -34,16 +34,16 @@ final class ParseLimits {
         this.labelBytesMax = 2L * bodyBytesMax;
     }
 
-    Usage usageOf(Client client) {
+    Usage newUsage(Client client) {
         return new Usage(client);
     }
 
     /** Tracks the parsing memory of one request. Each method rejects the request if it would exceed a limit. */
     final class Usage {
         private final Client client;
-        private final MemoryBudget.Share share = memory.share();
-        private boolean isCounted;
-        private long wanted;
+        private final MemoryBudget.Lease lease = memory.newLease();
+        private boolean isBudgeted;
+        private long requestedBytes;
         private long labelBytes;
         private PushResult.Size size = PushResult.Size.NONE;
 
@@ -55,33 +55,33 @@ final class ParseLimits {
          * Runs a parser once enough memory is free, and then releases the memory. The parser may run more than once.
          */
         <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
-            isCounted = !client.isOperator() || body.length() > OPERATOR_BYTES_MAX;
-            if (!isCounted) {
+            isBudgeted = !client.isOperator() || body.length() > OPERATOR_BYTES_MAX;
+            if (!isBudgeted) {
                 return CompletableFuture.completedFuture(parser.get());
             }
-            return parse(body, parser, USUAL_BYTES_PER_BODY_BYTE * (long) body.length());
+            return parse(body, parser, INITIAL_BYTES_PER_BODY_BYTE * (long) body.length());
         }
 
         /**
          * Reserves memory and runs the parser. A compressed body or long grouping labels can need more than is free;
          * parsing then waits for a larger reservation and restarts.
          */
-        private <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser, long reserved) {
-            return share.reserve(reserved, body.length(), client.executor())
-                    .thenApply(turn -> parseAndRelease(body, parser))
-                    .exceptionallyCompose(failure -> share.wasShort()
-                            ? parse(body, parser, 2 * wanted)
+        private <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser, long reservedBytes) {
+            return lease.reserve(reservedBytes, body.length(), client.executor())
+                    .thenApply(granted -> parseAndRelease(body, parser))
+                    .exceptionallyCompose(failure -> lease.hasAcquireFailed()
+                            ? parse(body, parser, 2 * requestedBytes)
                             : CompletableFuture.failedFuture(failure));
         }
 
         private <T> T parseAndRelease(ByteBuilder body, Supplier<T> parser) {
-            wanted = 0;
+            requestedBytes = 0;
             labelBytes = 0;
             size = PushResult.Size.NONE;
-            try (share) {
-                take(body.length());
+            try (lease) {
+                acquire(body.length());
                 T parsed = parser.get();
-                if (share.wasShort()) { // the OTLP parser returns rejections instead of throwing
+                if (lease.hasAcquireFailed()) { // the OTLP parser returns rejections instead of throwing
                     throw new RequestException(
                             RefusalReason.UNAVAILABLE,
                             "other requests are using the memory reserved for request bodies");
@@ -94,8 +94,8 @@ final class ParseLimits {
          * Acquires the worst-case memory for parsing the given number of decompressed bytes, for a parser that does not
          * track its memory.
          */
-        void takeBody(int bytes) {
-            take((long) ParserMemory.WORST_BYTES_PER_BYTE * bytes);
+        void acquireForBody(int bytes) {
+            acquire((long) ParserMemory.WORST_BYTES_PER_BYTE * bytes);
         }
 
         /**
@@ -115,31 +115,31 @@ final class ParseLimits {
          * {@link #addFamilies}.
          */
         void addMetrics(GroupingKey key, int families, long metrics) {
-            long each = 0;
+            long keyBytes = 0;
             for (Label label : key.labels()) {
-                each += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
+                keyBytes += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
             }
             size = new PushResult.Size(size.families() + families, size.series() + metrics);
-            if (each * metrics > labelBytesMax - labelBytes) {
+            if (keyBytes * metrics > labelBytesMax - labelBytes) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the grouping labels have " + each + " bytes, on each of " + metrics + " metrics"
+                        "the grouping labels have " + keyBytes + " bytes, on each of " + metrics + " metrics"
                                 + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes in the preceding pushes")
                                 + "; the total is limited to " + labelBytesMax
                                 + "; push less at a time, or raise --push.max-body-size");
             }
-            labelBytes += each * metrics;
-            take(BYTES_PER_LABEL_BYTE * each * metrics);
+            labelBytes += keyBytes * metrics;
+            acquire(BYTES_PER_LABEL_BYTE * keyBytes * metrics);
         }
 
-        PushResult.Size size() {
+        PushResult.Size parsedSize() {
             return size;
         }
 
-        void take(long bytes) {
-            if (isCounted) {
-                wanted += bytes;
-                share.take(bytes);
+        void acquire(long bytes) {
+            if (isBudgeted) {
+                requestedBytes += bytes;
+                lease.acquire(bytes);
             }
         }
     }

@@ -5,7 +5,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param runId the ID that pairs a start ping with its end ping, or empty if the client sent none
  * @param host the host name to display, or empty if the client sent none
  * @param message the run output to use if the ping has no body; may be empty
- * @param error why the client's settings were ignored, or empty if they are valid
+ * @param settingsError why the client's settings were ignored, or empty if they are valid
  */
 public record Ping(
         GroupingKey key,
@@ -31,19 +31,19 @@ public record Ping(
         String host,
         String message,
         JobSettings settings,
-        String error) {
+        String settingsError) {
     /** Matches terminal color codes, and control characters other than tab and line feed. */
-    private static final Pattern UNREADABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
+    private static final Pattern UNPRINTABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 
     private static final int BYTES_PER_CHARACTER_MAX = 3;
 
-    Command.Ping command(String output, PushRules rules, Client client) {
+    Command.Ping toCommand(String output, PushPolicy rules, Client client) {
         long id = runId.isEmpty()
                 ? client.idempotencyKey()
-                        .filter(any -> signal.isEnd())
-                        .map(Run::idOfRequest)
+                        .filter(any -> signal.isRunEnd())
+                        .map(Run::idFromIdempotencyKey)
                         .orElse(0L)
-                : Run.idOfRun(runId);
+                : Run.hashRunId(runId);
         return new Command.Ping(
                 key,
                 signal,
@@ -52,25 +52,25 @@ public record Ping(
                 output,
                 host,
                 settings,
-                error,
+                settingsError,
                 rules.checked(),
-                rules.store(),
-                client.source());
+                rules.storeLimits(),
+                client.remoteAddress());
     }
 
     /**
      * Returns the tail of the body as the run's output, because programs print their errors last. Returns an empty
      * string for a successful run.
      */
-    String outputIn(PushBody body) {
+    String extractOutput(PushBody body) {
         if (signal == Command.Signal.EXIT && exitCode == 0) {
             return "";
         }
         try (InputStream bytes = body.stream()) {
             bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * PingHistory.OUTPUT_LENGTH_MAX));
-            String sent = body.length() == 0 ? message : new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
-            String text = sent.replaceAll("\r\n?", "\n");
-            return Utf16.tail(UNREADABLE.matcher(text).replaceAll(""), PingHistory.OUTPUT_LENGTH_MAX);
+            String raw = body.length() == 0 ? message : new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
+            String normalized = raw.replaceAll("\r\n?", "\n");
+            return Utf16.lastChars(UNPRINTABLE.matcher(normalized).replaceAll(""), PingHistory.OUTPUT_LENGTH_MAX);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

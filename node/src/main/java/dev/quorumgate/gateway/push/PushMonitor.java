@@ -33,40 +33,40 @@ public final class PushMonitor {
     }
 
     /** Counts the data points of an OTLP export, and records rejected points like a rejected push. */
-    void count(Client client, ExportResult result) {
-        metrics.countPoints(result.points(), result.refused().count(), result.forgotten());
-        result.refusals().forEach(refused -> count(client, refused.refusal()));
+    void recordExport(Client client, ExportResult result) {
+        metrics.recordOtlpPoints(result.pointCount(), result.refusedPoints().count(), result.evictedSenderPoints());
+        result.refusals().forEach(refused -> recordRefusal(client, refused.refusal()));
     }
 
-    void count(Client client, RequestException refusal) {
+    void recordRefusal(Client client, RequestException refusal) {
         RequestLine request = client.request();
-        String reason = refusal.text();
+        String reason = refusal.message();
         int status = refusal.reason().status();
-        metrics.countRefusedPush(
+        metrics.recordRefusedPush(
                 refusal.reason(),
                 request.path(),
                 client.idempotencyKey().map(UUID::toString).orElse(""));
         String cause = refusal.explanation();
-        Optional<GroupingKey> key = refusal.key();
+        Optional<GroupingKey> key = refusal.groupingKey();
         if (key.isPresent() && status < 500) { // an outage is not the job's error
-            refusals.tally().count(key.get().job(), reason);
+            refusals.countsByJob().record(key.get().job(), reason);
         }
         refusals.add(new RefusedPush(
                 Instant.now(),
                 nodeName,
-                client.source(),
+                client.remoteAddress(),
                 request.method() + " " + request.path(),
                 key,
                 status,
                 cause,
                 1));
         // Use the Pushgateway's wording, because operators search their logs for it.
-        boolean isRejected = refusal.reason().isOfCluster();
-        logger.atLevel(isRejected ? Level.ERROR : Level.DEBUG)
+        boolean isFromStateMachine = refusal.reason().isFromStateMachine();
+        logger.atLevel(isFromStateMachine ? Level.ERROR : Level.DEBUG)
                 .addKeyValue("method", request.method())
                 .addKeyValue("path", request.path())
-                .addKeyValue("source", client.source())
-                .addKeyValue("err", isRejected ? cause : reason)
-                .log(isRejected && status == 400 ? Outcome.Rejected.WORDS : "rejected a push");
+                .addKeyValue("source", client.remoteAddress())
+                .addKeyValue("err", isFromStateMachine ? cause : reason)
+                .log(isFromStateMachine && status == 400 ? Outcome.Rejected.MESSAGE_PREFIX : "rejected a push");
     }
 }

@@ -38,8 +38,8 @@ public sealed interface PushResult {
             return refusal.reason();
         }
 
-        public String text() {
-            return refusal.text();
+        public String message() {
+            return refusal.message();
         }
     }
 }

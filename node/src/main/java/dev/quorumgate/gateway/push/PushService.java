@@ -71,7 +71,7 @@ public final class PushService {
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
         this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapBudgets.ofThisProcess());
-        this.refusals = new RefusalRecorder(reader, appender.log(), settings.names(), monitor);
+        this.refusals = new RefusalRecorder(reader, appender.log(), settings.nameRules(), monitor);
     }
 
     public PushSettings settings() {
@@ -80,15 +80,15 @@ public final class PushService {
 
     /** Stores a push to one group. The future completes when the push is durable on a quorum, or has been rejected. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
-        CompletableFuture<PushResult> result = run(client, push, body, command -> appender.append(client, command));
-        return push.importedTimes().isPresent() ? result : result.thenCompose(known -> refusals.record(client, known));
+        CompletableFuture<PushResult> result = processPush(client, push, body, command -> appender.append(client, command));
+        return push.importedTimes().isPresent() ? result : result.thenCompose(pushResult -> refusals.record(client, pushResult));
     }
 
     /**
      * Records a rejection that marks no job as failing, such as a handler's rejection of a malformed path. Returns
      * {@code refusal}.
      */
-    public RequestException refuse(Client client, RequestException refusal) {
+    public RequestException recordRefusal(Client client, RequestException refusal) {
         refusals.recordLocally(client, refusal);
         return refusal;
     }
@@ -99,36 +99,36 @@ public final class PushService {
      */
     public CompletableFuture<PushResult> ping(Client client, Ping ping, RawBody body) {
         GroupingKey key = ping.key();
-        ParseLimits.Usage usage = limits.usageOf(client);
+        ParseLimits.Usage usage = limits.newUsage(client);
         Function<String, CompletableFuture<PushResult>> append =
-                output -> appender.append(client, ping.command(output, settings.rules(), client))
-                        .thenApply(outcome -> result(key, outcome, usage));
+                output -> appender.append(client, ping.toCommand(output, settings.rules(), client))
+                        .thenApply(outcome -> toResultOrThrow(key, outcome, usage));
         return requirePermission(client, key)
-                .thenRun(() -> requireShortLabels(key))
-                .thenCompose(allowed -> body.read()
+                .thenRun(() -> checkLabelLimits(key))
+                .thenCompose(allowed -> body.reader()
                         .get()
                         .thenCompose(bytes ->
-                                usage.parse(bytes, () -> ping.outputIn(decode(client, bytes, body, usage::takeBody))))
-                        .exceptionallyCompose(failure -> withoutOutput(refusal(failure), append)))
+                                usage.parse(bytes, () -> ping.extractOutput(decompressBody(client, bytes, body, usage::acquireForBody))))
+                        .exceptionallyCompose(failure -> storePingWithoutOutput(unwrapRefusal(failure), append)))
                 .thenCompose(append)
                 .exceptionally(
-                        failure -> refused(refuse(client, refusal(failure).about(key)), usage));
+                        failure -> toRefusedResult(recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage));
     }
 
     /** Stores a ping whose body could not be read, and then fails with the body's error. */
-    private static CompletableFuture<String> withoutOutput(
-            RequestException ofBody, Function<String, CompletableFuture<PushResult>> append) {
-        if (ofBody.reason() == RefusalReason.UNAVAILABLE) {
-            throw ofBody; // the client will retry
+    private static CompletableFuture<String> storePingWithoutOutput(
+            RequestException bodyError, Function<String, CompletableFuture<PushResult>> append) {
+        if (bodyError.reason() == RefusalReason.UNAVAILABLE) {
+            throw bodyError; // the client will retry
         }
-        return append.apply("(the output could not be read: " + ofBody.text() + ")")
+        return append.apply("(the output could not be read: " + bodyError.message() + ")")
                 .thenApply(stored -> {
                     throw new RequestException(
-                            ofBody.reason(), "the ping was stored without its output: " + ofBody.text());
+                            bodyError.reason(), "the ping was stored without its output: " + bodyError.message());
                 });
     }
 
-    private void requireShortLabels(GroupingKey key) {
+    private void checkLabelLimits(GroupingKey key) {
         try {
             PushCommands.checkKey(key, settings.rules());
         } catch (LimitExceededException e) {
@@ -137,44 +137,44 @@ public final class PushService {
     }
 
     private CompletableFuture<Void> requirePermission(Client client, GroupingKey key) {
-        return AccessControl.current(reader, client, permissions -> permissions.may(Permission.PUSH, key))
-                .thenAccept(permissions -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
+        return AccessControl.resolvePermissions(reader, client, permissions -> permissions.isAllowed(Permission.PUSH, key))
+                .thenAccept(permissions -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, key)));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
     public CompletableFuture<PushResult> dryRun(Client client, Push push, RawBody body) {
         long nowNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        return run(
+        return processPush(
                 client,
                 push,
                 body,
-                command -> reader.linearizable()
-                        .thenApplyAsync(view -> CommandExecutor.tried(view, command, nowNanos)
+                command -> reader.readLinearizable()
+                        .thenApplyAsync(view -> CommandExecutor.dryRun(view, command, nowNanos)
                                 .outcomes()
                                 .get(0)));
     }
 
-    private CompletableFuture<PushResult> run(
+    private CompletableFuture<PushResult> processPush(
             Client client, Push push, RawBody body, Function<Command, CompletableFuture<Outcome>> append) {
         GroupingKey key = push.key();
-        ParseLimits.Usage usage = limits.usageOf(client);
+        ParseLimits.Usage usage = limits.newUsage(client);
         return requirePermission(client, key)
-                .thenCompose(allowed -> body.read().get())
+                .thenCompose(allowed -> body.reader().get())
                 .thenCompose(bytes -> usage.parse(
-                        bytes, () -> command(client, push, decode(client, bytes, body, usage::take), usage)))
+                        bytes, () -> buildCommand(client, push, decompressBody(client, bytes, body, usage::acquire), usage)))
                 .thenCompose(append)
-                .thenApply(outcome -> result(key, outcome, usage))
-                .exceptionally(failure -> refused(refusal(failure).about(key), usage));
+                .thenApply(outcome -> toResultOrThrow(key, outcome, usage))
+                .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure).withGroup(key), usage));
     }
 
-    private PushBody decode(Client client, ByteBuilder bytes, RawBody body, IntConsumer memory) {
+    private PushBody decompressBody(Client client, ByteBuilder bytes, RawBody body, IntConsumer memory) {
         BodyLimit limit = client.isOperator() ? new BodyLimit(settings.bodyBytesMax(), false) : bodyLimit;
         try {
             return PushBody.decode(bytes.array(), bytes.length(), body.encoding(), limit.bytes(), memory);
         } catch (MalformedPushException e) {
-            throw malformed(e);
+            throw toRequestException(e);
         } catch (BodyTooLargeException e) {
-            throw limit.refusal();
+            throw limit.newTooLargeException();
         }
     }
 
@@ -182,25 +182,25 @@ public final class PushService {
      * Parses a push body into a command. An internally inconsistent push becomes a {@link Command.RecordFailure}, which
      * updates its group's failure time.
      */
-    private Command command(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
+    private Command buildCommand(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
         try {
             // Names from a backup are accepted regardless of this node's flags.
             boolean isFromBackup =
-                    push.importedTimes().flatMap(Command.Times::saved).isPresent();
+                    push.importedTimes().flatMap(Command.ImportMetadata::backupState).isPresent();
             List<PushedFamily> families =
-                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.names(), usage::take);
+                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.nameRules(), usage::acquire);
             usage.addFamilies(push.key(), families);
             if (settings.dropsTimestamps()) {
                 families =
                         families.stream().map(PushedFamily::withoutTimestamps).toList();
             }
             Command command =
-                    PushCommands.command(push.key(), families, push.scope(), settings.rules(), client.source());
-            return push.importedTimes().map(times -> imported(command, times)).orElse(command);
+                    PushCommands.buildCommand(push.key(), families, push.scope(), settings.rules(), client.remoteAddress());
+            return push.importedTimes().map(times -> withImportedTimes(command, times)).orElse(command);
         } catch (MalformedPushException e) {
-            throw malformed(e);
+            throw toRequestException(e);
         } catch (LimitExceededException e) {
-            throw RequestException.likeThePushgateway(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+            throw RequestException.withPushgatewayPrefix(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
         }
     }
 
@@ -208,95 +208,95 @@ public final class PushService {
      * Adds the original timestamps to an imported push. A rejected import records no failure, because the job itself
      * did not push.
      */
-    private static Command imported(Command command, Command.Times times) {
+    private static Command withImportedTimes(Command command, Command.ImportMetadata times) {
         if (command instanceof Command.RecordFailure failure) {
             throw RequestException.of(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0));
         }
-        return ((Command.Push) command).importedWith(times);
+        return ((Command.Push) command).asImport(times);
     }
 
-    private static PushResult result(GroupingKey key, Outcome outcome, ParseLimits.Usage usage) {
+    private static PushResult toResultOrThrow(GroupingKey key, Outcome outcome, ParseLimits.Usage usage) {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw RequestException.of(rejected);
         }
-        return accepted(List.of(key), outcome, usage);
+        return toAcceptedResult(List.of(key), outcome, usage);
     }
 
     /** Stores pushes to several groups atomically. */
-    public CompletableFuture<PushResult> pushAll(Client client, RawBody body, MultiPushItem.Reader parts) {
-        ParseLimits.Usage usage = limits.usageOf(client);
-        return commands(client, body, parts, usage)
-                .thenCompose(all -> appender.append(client, all.command())
-                        .thenApply(outcome -> accepted(all.keysIfAccepted(outcome), outcome, usage)))
-                .exceptionally(failure -> refused(refusal(failure), usage))
+    public CompletableFuture<PushResult> pushAll(Client client, RawBody body, MultiPushItem.Reader itemReader) {
+        ParseLimits.Usage usage = limits.newUsage(client);
+        return parseMultiPush(client, body, itemReader, usage)
+                .thenCompose(multiPush -> appender.append(client, multiPush.toCommand())
+                        .thenApply(outcome -> toAcceptedResult(multiPush.acceptedKeysOrThrow(outcome), outcome, usage)))
+                .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure), usage))
                 .thenCompose(result -> refusals.record(client, result));
     }
 
     /** Returns the commands that {@link #pushAll} would append, for {@link #dryRunAll}. Fails with {@link RequestException}. */
-    public CompletableFuture<List<Command.Push>> prepareAll(Client client, RawBody body, MultiPushItem.Reader parts) {
-        return commands(client, body, parts, limits.usageOf(client)).thenApply(MultiPush::pushes);
+    public CompletableFuture<List<Command.Push>> prepareDryRun(Client client, RawBody body, MultiPushItem.Reader itemReader) {
+        return parseMultiPush(client, body, itemReader, limits.newUsage(client)).thenApply(MultiPush::pushesOrThrow);
     }
 
     /** Simulates pushes against an up-to-date state view, without storing anything. */
     public DryRun dryRunAll(Client client, StateView view, List<Command.Push> pushes) {
         Permissions permissions = client.permissions(view);
-        pushes.forEach(push -> AccessControl.refuse(permissions.denial(Permission.PUSH, push.key())));
-        StateTransition step = CommandExecutor.tried(view, new Command.PushGroups(pushes));
-        return new DryRun(pushes, step.outcomes().get(0), view, step.next());
+        pushes.forEach(push -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, push.key())));
+        StateTransition transition = CommandExecutor.dryRun(view, new Command.PushGroups(pushes));
+        return new DryRun(pushes, transition.outcomes().get(0), view, transition.next());
     }
 
-    private CompletableFuture<MultiPush> commands(
-            Client client, RawBody body, MultiPushItem.Reader parts, ParseLimits.Usage usage) {
-        return AccessControl.current(reader, client, permissions -> permissions.mayAll(Permission.PUSH))
+    private CompletableFuture<MultiPush> parseMultiPush(
+            Client client, RawBody body, MultiPushItem.Reader itemReader, ParseLimits.Usage usage) {
+        return AccessControl.resolvePermissions(reader, client, permissions -> permissions.isAllowedForAll(Permission.PUSH))
                 .thenCompose(permissions -> {
-                    AccessControl.refuse(permissions.denialForAny(Permission.PUSH));
-                    return body.read()
+                    AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.PUSH));
+                    return body.reader()
                             .get()
                             .thenCompose(bytes -> usage.parse(
                                     bytes,
-                                    () -> MultiPush.of(
-                                            read(parts, decode(client, bytes, body, usage::takeBody)),
-                                            part -> commandOfPart(client, permissions, part, usage))));
+                                    () -> MultiPush.parse(
+                                            readItems(itemReader, decompressBody(client, bytes, body, usage::acquireForBody)),
+                                            item -> buildItemCommand(client, permissions, item, usage))));
                 });
     }
 
-    private List<MultiPushItem> read(MultiPushItem.Reader parts, PushBody body) {
+    private List<MultiPushItem> readItems(MultiPushItem.Reader itemReader, PushBody body) {
         try {
-            return parts.read(body.stream(), settings.bodyBytesMax());
+            return itemReader.read(body.stream(), settings.bodyBytesMax());
         } catch (InvalidParameterException e) {
             throw RequestException.of(e);
         }
     }
 
-    private Command commandOfPart(Client client, Permissions permissions, MultiPushItem part, ParseLimits.Usage usage) {
+    private Command buildItemCommand(Client client, Permissions permissions, MultiPushItem item, ParseLimits.Usage usage) {
         // Check the permission first, so that a client cannot get other errors listed under another user's job.
-        RefusedPush.keyOf(part.labels())
-                .ifPresent(key -> AccessControl.refuse(permissions.denial(Permission.PUSH, key)));
-        Push push = part.checked(settings.names());
-        usage.take(part.body().length);
-        return command(client, push, PushBody.of(part.body()), usage);
+        RefusedPush.toGroupingKey(item.labels())
+                .ifPresent(key -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, key)));
+        Push push = item.validate(settings.nameRules());
+        usage.acquire(item.body().length);
+        return buildCommand(client, push, PushBody.of(item.body()), usage);
     }
 
     /**
      * Adds an OTLP export to the totals. The result reports data points that cannot be stored. The future fails with
      * {@link RequestException} if the whole request is rejected or must be retried.
      */
-    public CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
-        return refusals.recordExport(client, storeAll(client, encoding, body));
+    public CompletableFuture<ExportResult> ingestExport(Client client, OtlpEncoding encoding, RawBody body) {
+        return refusals.recordExport(client, storeExport(client, encoding, body));
     }
 
-    private CompletableFuture<ExportResult> storeAll(Client client, OtlpEncoding encoding, RawBody body) {
-        ParseLimits.Usage usage = limits.usageOf(client);
-        return AccessControl.current(
+    private CompletableFuture<ExportResult> storeExport(Client client, OtlpEncoding encoding, RawBody body) {
+        ParseLimits.Usage usage = limits.newUsage(client);
+        return AccessControl.resolvePermissions(
                         reader,
                         client,
-                        permissions -> permissions.denialForAny(Permission.PUSH).isEmpty())
-                .thenAccept(permissions -> AccessControl.refuse(permissions.denialForAny(Permission.PUSH)))
-                .thenCompose(allowed -> body.read().get())
+                        permissions -> permissions.checkForAnyGroup(Permission.PUSH).isEmpty())
+                .thenAccept(permissions -> AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.PUSH)))
+                .thenCompose(allowed -> body.reader().get())
                 .thenCompose(bytes -> usage.parse(
-                        bytes, () -> resources(client, encoding, decode(client, bytes, body, usage::takeBody), usage)))
+                        bytes, () -> parseResources(client, encoding, decompressBody(client, bytes, body, usage::acquireForBody), usage)))
                 .thenCompose(resources -> resources.stream()
-                        .map(resource -> store(client, resource))
+                        .map(resource -> storeResource(client, resource))
                         .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))
                         .orElse(CompletableFuture.completedFuture(ExportResult.EMPTY)))
                 .thenApply(result -> {
@@ -307,54 +307,54 @@ public final class PushService {
                 });
     }
 
-    private List<ResourceExport> resources(
+    private List<ResourceExport> parseResources(
             Client client, OtlpEncoding encoding, PushBody body, ParseLimits.Usage usage) {
-        usage.takeBody(body.length()); // again: the decoded messages need as much as the metrics
+        usage.acquireForBody(body.length()); // again: the decoded messages need as much as the metrics
         List<ResourceExport> resources = new ArrayList<>();
         try {
-            for (ExportedResource resource : encoding.read(body.stream())) {
+            for (ExportedResource resource : encoding.parseRequest(body.stream())) {
                 resources.add(new ResourceExport(
                         resource,
                         resources.size(),
                         client,
-                        reader.latest().rules().document(),
+                        reader.latestView().rules().document(),
                         settings,
                         usage));
             }
         } catch (MalformedPushException e) {
-            throw malformed(e);
+            throw toRequestException(e);
         }
         return resources;
     }
 
-    private CompletableFuture<ExportResult> store(Client client, ResourceExport resource) {
+    private CompletableFuture<ExportResult> storeResource(Client client, ResourceExport resource) {
         return requirePermission(client, resource.key())
                 .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
-                .exceptionally(resource::refusedAsAWhole)
+                .exceptionally(resource::rejectAllPoints)
                 .thenCompose(result -> refusals.recordResource(client, result));
     }
 
-    private static PushResult accepted(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
+    private static PushResult toAcceptedResult(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
         return new PushResult.Accepted(
-                keys, outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(), usage.size());
+                keys, outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(), usage.parsedSize());
     }
 
-    private static PushResult refused(RequestException refusal, ParseLimits.Usage usage) {
-        return new PushResult.Refused(refusal, usage.size());
+    private static PushResult toRefusedResult(RequestException refusal, ParseLimits.Usage usage) {
+        return new PushResult.Refused(refusal, usage.parsedSize());
     }
 
     /**
      * Unwraps the {@link RequestException} from a failed future. Any other failure is an internal error, and is
      * rethrown.
      */
-    static RequestException refusal(Throwable failure) {
-        if (Futures.cause(failure) instanceof RequestException refusal) {
+    static RequestException unwrapRefusal(Throwable failure) {
+        if (Futures.unwrap(failure) instanceof RequestException refusal) {
             return refusal;
         }
-        throw new CompletionException(Futures.cause(failure));
+        throw new CompletionException(Futures.unwrap(failure));
     }
 
-    private static RequestException malformed(MalformedPushException e) {
+    private static RequestException toRequestException(MalformedPushException e) {
         return new RequestException(RefusalReason.MALFORMED, String.valueOf(e.getMessage()));
     }
 }

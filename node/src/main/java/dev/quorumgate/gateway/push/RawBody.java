@@ -9,13 +9,13 @@ import java.util.function.Supplier;
  * A request body, which may not have been received yet.
  *
  * @param encoding the compression, as in {@code Content-Encoding}, or empty for none
- * @param read reads the body; called only after the client's push permission has been checked
+ * @param reader reads the body; called only after the client's push permission has been checked
  */
-public record RawBody(String encoding, Supplier<CompletableFuture<ByteBuilder>> read) {
+public record RawBody(String encoding, Supplier<CompletableFuture<ByteBuilder>> reader) {
     /** Creates an uncompressed body from bytes that have already been received. */
     public static RawBody of(ByteBuffer bytes) {
-        ByteBuilder all = new ByteBuilder(bytes.remaining());
-        all.append(bytes);
-        return new RawBody("", () -> CompletableFuture.completedFuture(all));
+        ByteBuilder copy = new ByteBuilder(bytes.remaining());
+        copy.append(bytes);
+        return new RawBody("", () -> CompletableFuture.completedFuture(copy));
     }
 }

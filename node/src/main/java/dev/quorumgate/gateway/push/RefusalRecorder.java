@@ -40,10 +40,10 @@ final class RefusalRecorder {
      * How long the response waits for a rejection to be replicated, so that the client's next push is ordered after it.
      * A record that is delayed longer is dropped.
      */
-    private static final Duration WAIT = CommandAppender.HELD;
+    private static final Duration REPLICATION_TIMEOUT = CommandAppender.DELAY_THRESHOLD;
 
     /** An identical rejection is not replicated again within this duration. */
-    private static final Duration REPEATED_WITHIN = Duration.ofMinutes(1);
+    private static final Duration DEDUPLICATION_WINDOW = Duration.ofMinutes(1);
 
     private static final int REASON_LENGTH_MAX = 1000;
     private static final int KEY_BYTES_MAX = 1000;
@@ -52,7 +52,7 @@ final class RefusalRecorder {
      * The rejection reasons that mark a job as failing. Other reasons are not the job's error, or mean that the client
      * may not push to the group.
      */
-    private static final Set<RefusalReason> FAULTS = EnumSet.of(
+    private static final Set<RefusalReason> JOB_ERRORS = EnumSet.of(
             RefusalReason.MALFORMED,
             RefusalReason.PUSH_LIMIT,
             RefusalReason.TOO_LARGE,
@@ -65,15 +65,15 @@ final class RefusalRecorder {
 
     private final StateReader reader;
     private final CommandLog log;
-    private final NameRules names;
+    private final NameRules nameRules;
     private final Optional<PushMonitor> monitor;
-    private final RateLimit ofUser = new RateLimit(Duration.ofMillis(50), 500, System::nanoTime);
-    private final RateLimit ofJob = new RateLimit(Duration.ofMillis(500), 100, System::nanoTime);
+    private final RateLimit userRateLimit = new RateLimit(Duration.ofMillis(50), 500, System::nanoTime);
+    private final RateLimit jobRateLimit = new RateLimit(Duration.ofMillis(500), 100, System::nanoTime);
 
-    RefusalRecorder(StateReader reader, CommandLog log, NameRules names, Optional<PushMonitor> monitor) {
+    RefusalRecorder(StateReader reader, CommandLog log, NameRules nameRules, Optional<PushMonitor> monitor) {
         this.reader = reader;
         this.log = log;
-        this.names = names;
+        this.nameRules = nameRules;
         this.monitor = monitor;
     }
 
@@ -88,15 +88,15 @@ final class RefusalRecorder {
 
     /** Records a rejection on this node only, without marking the job as failing. */
     void recordLocally(Client client, RequestException refusal) {
-        monitor.ifPresent(shown -> shown.count(client, refusal));
+        monitor.ifPresent(pushMonitor -> pushMonitor.recordRefusal(client, refusal));
     }
 
     /** Records the outcome of a whole OTLP export, after {@link #recordResource} has handled each resource. */
     CompletableFuture<ExportResult> recordExport(Client client, CompletableFuture<ExportResult> export) {
         return export.whenComplete((result, failure) -> {
             if (failure == null) {
-                monitor.ifPresent(shown -> shown.count(client, result));
-            } else if (Futures.cause(failure) instanceof RequestException refusal) {
+                monitor.ifPresent(pushMonitor -> pushMonitor.recordExport(client, result));
+            } else if (Futures.unwrap(failure) instanceof RequestException refusal) {
                 recordLocally(client, refusal);
             }
         });
@@ -107,54 +107,54 @@ final class RefusalRecorder {
      * not have seen them, or may have no group for them. The state machine records partial rejections itself.
      */
     CompletableFuture<ExportResult> recordResource(Client client, ExportResult result) {
-        return result.refusals().isEmpty() || result.refused().count() - result.forgotten() < result.points()
+        return result.refusals().isEmpty() || result.refusedPoints().count() - result.evictedSenderPoints() < result.pointCount()
                 ? CompletableFuture.completedFuture(result)
                 : replicate(client, result.refusals().get(0).refusal(), result);
     }
 
     private <T> CompletableFuture<T> replicate(Client client, RequestException refusal, T result) {
-        if (!FAULTS.contains(refusal.reason())) {
+        if (!JOB_ERRORS.contains(refusal.reason())) {
             return CompletableFuture.completedFuture(result);
         }
-        Optional<GroupingKey> key = refusal.key()
-                .filter(each -> (each.encoded().length <= KEY_BYTES_MAX
-                                || reader.latest().byKey().get(each) != null)
-                        && MultiPushItem.improperName(each.names(), names).isEmpty()
-                        && client.permissions(reader.latest()).may(Permission.PUSH, each));
+        Optional<GroupingKey> key = refusal.groupingKey()
+                .filter(candidate -> (candidate.encoded().length <= KEY_BYTES_MAX
+                                || reader.latestView().byKey().get(candidate) != null)
+                        && MultiPushItem.findInvalidLabelName(candidate.labelNames(), nameRules).isEmpty()
+                        && client.permissions(reader.latestView()).isAllowed(Permission.PUSH, candidate));
         if (key.isEmpty()) {
             return CompletableFuture.completedFuture(result);
         }
-        Command.NoteRefusal note = new Command.NoteRefusal(
-                key.get(), Utf16.cut(refusal.explanation(), REASON_LENGTH_MAX), client.source());
+        Command.RecordRefusal command = new Command.RecordRefusal(
+                key.get(), Utf16.truncate(refusal.explanation(), REASON_LENGTH_MAX), client.remoteAddress());
         // This node may not yet have applied a later push that cleared the failure.
-        CompletableFuture<Boolean> isKnown = has(reader.latest(), note)
-                ? reader.linearizable().thenApply(view -> has(view, note))
+        CompletableFuture<Boolean> duplicateCheck = isRecentlyRecorded(reader.latestView(), command)
+                ? reader.readLinearizable().thenApply(view -> isRecentlyRecorded(view, command))
                 : CompletableFuture.completedFuture(false);
-        SuspendAwareInstant begun = SuspendAwareInstant.now();
-        return isKnown.thenCompose(known -> known || !admits(client, note)
+        SuspendAwareInstant startTime = SuspendAwareInstant.now();
+        return duplicateCheck.thenCompose(isDuplicate -> isDuplicate || !tryAcquirePermit(client, command)
                         ? CompletableFuture.completedFuture(Outcome.ACCEPTED)
-                        : log.append(client.signed(note), () -> !begun.isPast(WAIT)))
-                .orTimeout(WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                        : log.append(client.attachIdentity(command), () -> !startTime.hasElapsed(REPLICATION_TIMEOUT)))
+                .orTimeout(REPLICATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync((outcome, failure) -> result, client.executor());
     }
 
-    private boolean admits(Client client, Command.NoteRefusal note) {
-        return ofJob.tryAcquire(List.of(client.userNames(), note.key().job())) && ofUser.tryAcquire(client.userNames());
+    private boolean tryAcquirePermit(Client client, Command.RecordRefusal command) {
+        return jobRateLimit.tryAcquire(List.of(client.userNames(), command.key().job())) && userRateLimit.tryAcquire(client.userNames());
     }
 
-    private static boolean has(StateView view, Command.NoteRefusal note) {
+    private static boolean isRecentlyRecorded(StateView view, Command.RecordRefusal command) {
         GroupingKey key = view.rules()
                 .document()
-                .aggregationOf(note.key())
-                .map(sum -> sum.keyOfTotals(note.key()))
-                .orElse(note.key());
+                .aggregationOf(command.key())
+                .map(aggregation -> aggregation.keyOfTotals(command.key()))
+                .orElse(command.key());
         Group group = view.byKey().get(key);
-        Optional<Run> last = group == null
-                ? Optional.ofNullable(view.history().refused().byKey().get(key)).map(RefusedGroups.Entry::refusal)
-                : group.runs().problem();
-        return last.filter(run -> run.detail().equals(note.reason())
+        Optional<Run> lastFailure = group == null
+                ? Optional.ofNullable(view.history().refusedGroups().byKey().get(key)).map(RefusedGroups.Entry::refusal)
+                : group.runs().lastPushFailure();
+        return lastFailure.filter(run -> run.detail().equals(command.reason())
                         && Instant.ofEpochSecond(0, run.timeNanos())
-                                .plus(REPEATED_WITHIN)
+                                .plus(DEDUPLICATION_WINDOW)
                                 .isAfter(Instant.now()))
                 .isPresent();
     }

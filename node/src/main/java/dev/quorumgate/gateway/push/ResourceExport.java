@@ -47,33 +47,33 @@ final class ResourceExport {
             Rules rules,
             PushSettings settings,
             ParseLimits.Usage usage) {
-        boolean isTooLong = rules.tooLong(GroupingKey.ofJob(resource.job())).isPresent();
+        boolean isTooLong = rules.checkKeyLength(GroupingKey.ofJob(resource.job())).isPresent();
         List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
-        this.key = resource.key(labels);
-        this.points = resource.points();
+        this.key = resource.groupingKey(labels);
+        this.points = resource.pointCount();
 
         usage.addMetrics(
                 key, resource.families().size(), points - resource.refused().count());
-        ExportCommands.Parts parts =
-                ExportCommands.parts(key, resource.process(), resource.families(), settings.rules());
-        this.refused = resource.refused().plus(parts.refused());
-        this.process = resource.process().with(parts.warnings());
+        ExportCommands.ChunkedExport chunks =
+                ExportCommands.splitIntoChunks(key, resource.process(), resource.families(), settings.rules());
+        this.refused = resource.refused().plus(chunks.refused());
+        this.process = resource.process().withWarnings(chunks.warnings());
         this.commands = new ArrayList<>();
-        long id = idOf(resource, position, client);
-        for (List<Command.Points> part : parts.each()) {
-            boolean hasDeltas = part.stream().anyMatch(metric -> metric.temporality() == Temporality.DELTA);
+        long id = computeDeduplicationId(resource, position, client);
+        for (List<Command.Points> chunk : chunks.chunks()) {
+            boolean hasDeltas = chunk.stream().anyMatch(metric -> metric.temporality() == Temporality.DELTA);
             commands.add(new Command.Export(
                     key,
                     labels,
                     Optional.of(process),
-                    part,
+                    chunk,
                     hasDeltas ? Hash64.mix(id, commands.size()) : 0,
                     !commands.isEmpty(),
                     refused,
                     settings.rules().checked(),
-                    settings.rules().store(),
+                    settings.rules().storeLimits(),
                     settings.senderBytesMax(),
-                    client.source()));
+                    client.remoteAddress()));
         }
     }
 
@@ -83,14 +83,14 @@ final class ResourceExport {
      * includes that key, which covers the load balancer's retries, or else a random number, which covers this node's
      * retries.
      */
-    private static long idOf(ExportedResource resource, int position, Client client) {
-        if (resource.isDistinct()) {
+    private static long computeDeduplicationId(ExportedResource resource, int position, Client client) {
+        if (resource.hasUniqueContent()) {
             return resource.fingerprint();
         }
-        long ofRequest = client.idempotencyKey()
+        long requestId = client.idempotencyKey()
                 .map(UUID::getMostSignificantBits)
                 .orElseGet(ThreadLocalRandom.current()::nextLong);
-        return Hash64.mix(Hash64.mix(resource.fingerprint(), ofRequest), position);
+        return Hash64.mix(Hash64.mix(resource.fingerprint(), requestId), position);
     }
 
     GroupingKey key() {
@@ -102,68 +102,68 @@ final class ResourceExport {
      * export.
      */
     CompletableFuture<ExportResult> store(Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<ExportResult> all =
-                CompletableFuture.completedFuture(refusing(RefusalReason.MALFORMED, refused, 0));
+        CompletableFuture<ExportResult> combined =
+                CompletableFuture.completedFuture(toRefusedResult(RefusalReason.MALFORMED, refused, 0));
         for (Command.Export command : commands) {
-            long size = command.metrics().stream()
+            long pointCount = command.metrics().stream()
                     .mapToLong(metric -> metric.family().metricCount())
                     .sum();
-            all = all.thenCombine(
+            combined = combined.thenCombine(
                     append.apply(command)
-                            .thenApply(outcome -> resultOf(outcome, size))
-                            .exceptionally(failure -> lost(failure, size)),
+                            .thenApply(outcome -> toResult(outcome, pointCount))
+                            .exceptionally(failure -> toFailureResult(failure, pointCount)),
                     ExportResult::plus);
         }
-        return all.thenApply(this::summary);
+        return combined.thenApply(this::summarize);
     }
 
     /** Returns the result for a failure that prevented storing any of the resource's data points. */
-    ExportResult refusedAsAWhole(Throwable failure) {
-        return summary(lost(failure, points));
+    ExportResult rejectAllPoints(Throwable failure) {
+        return summarize(toFailureResult(failure, points));
     }
 
-    private ExportResult resultOf(Outcome outcome, long size) {
-        if (outcome instanceof Outcome.Outdated) {
+    private ExportResult toResult(Outcome outcome, long pointCount) {
+        if (outcome instanceof Outcome.RulesOutdated) {
             throw new RequestException(
                     RefusalReason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
         }
         if (outcome instanceof Outcome.Exported exported) {
-            return refusing(RefusalReason.of(exported.cause()), exported.refused(), exported.forgotten())
+            return toRefusedResult(RefusalReason.of(exported.cause()), exported.refused(), exported.evictedSenderPoints())
                     .plus(new ExportResult(0, RefusedPoints.NONE, 0, List.of(), exported.warnings()));
         }
         return outcome instanceof Outcome.Rejected rejected
-                ? refusing(RefusalReason.of(rejected.cause()), RefusedPoints.NONE.plus(size, rejected.reason()), 0)
+                ? toRefusedResult(RefusalReason.of(rejected.cause()), RefusedPoints.NONE.plus(pointCount, rejected.reason()), 0)
                 : ExportResult.EMPTY;
     }
 
-    private ExportResult lost(Throwable failure, long size) {
-        RequestException refusal = PushService.refusal(failure);
+    private ExportResult toFailureResult(Throwable failure, long pointCount) {
+        RequestException refusal = PushService.unwrapRefusal(failure);
         if (refusal.reason().isTemporary()) {
-            throw refusal.about(key);
+            throw refusal.withGroup(key);
         }
-        return refusing(refusal.reason(), RefusedPoints.NONE.plus(size, refusal.text()), 0);
+        return toRefusedResult(refusal.reason(), RefusedPoints.NONE.plus(pointCount, refusal.message()), 0);
     }
 
-    private ExportResult refusing(RefusalReason reason, RefusedPoints lost, long forgotten) {
-        return lost.isEmpty()
+    private ExportResult toRefusedResult(RefusalReason reason, RefusedPoints rejectedPoints, long evictedSenderPoints) {
+        return rejectedPoints.isEmpty()
                 ? ExportResult.EMPTY
-                : new ExportResult(0, lost, forgotten, List.of(refusal(reason, lost)), List.of());
+                : new ExportResult(0, rejectedPoints, evictedSenderPoints, List.of(createRefusal(reason, rejectedPoints)), List.of());
     }
 
     /** Returns the resource's final result, merging its rejections into one that has the first rejection's reason. */
-    private ExportResult summary(ExportResult parts) {
+    private ExportResult summarize(ExportResult combined) {
         return new ExportResult(
                 points,
-                parts.refused(),
-                parts.forgotten(),
-                parts.refusals().stream()
+                combined.refusedPoints(),
+                combined.evictedSenderPoints(),
+                combined.refusals().stream()
                         .limit(1)
-                        .map(first -> refusal(first.reason(), parts.refused()))
+                        .map(first -> createRefusal(first.reason(), combined.refusedPoints()))
                         .toList(),
-                Warning.distinct(process.warnings(), parts.warnings()));
+                Warning.mergeByKind(process.warnings(), combined.warnings()));
     }
 
-    private PushResult.Refused refusal(RefusalReason reason, RefusedPoints lost) {
-        return new PushResult.Refused(new RequestException(reason, lost.text()).about(key));
+    private PushResult.Refused createRefusal(RefusalReason reason, RefusedPoints rejectedPoints) {
+        return new PushResult.Refused(new RequestException(reason, rejectedPoints.formatMessage()).withGroup(key));
     }
 }

@@ -16,22 +16,22 @@ public record GroupOrder(Sort sort, Direction direction) {
         /** Time of the last failed push. Groups without a failure have the earliest time. */
         LAST_FAILURE('f', Direction.DESC);
 
-        private final char code;
-        private final Direction usual;
+        private final char cursorCode;
+        private final Direction defaultDirection;
 
-        Sort(char code, Direction usual) {
-            this.code = code;
-            this.usual = usual;
+        Sort(char cursorCode, Direction defaultDirection) {
+            this.cursorCode = cursorCode;
+            this.defaultDirection = defaultDirection;
         }
 
         /** Returns the default direction, which puts old, large or failing groups first. */
-        public Direction usual() {
-            return usual;
+        public Direction defaultDirection() {
+            return defaultDirection;
         }
 
         /** Returns the byte that identifies this sort field in a page cursor. */
-        byte code() {
-            return (byte) code;
+        byte cursorCode() {
+            return (byte) cursorCode;
         }
     }
 
@@ -41,7 +41,7 @@ public record GroupOrder(Sort sort, Direction direction) {
         DESC;
 
         /** Returns the byte that identifies this direction in a page cursor. */
-        byte code() {
+        byte cursorCode() {
             return (byte) (this == ASC ? 'u' : 'd');
         }
     }
@@ -51,24 +51,24 @@ public record GroupOrder(Sort sort, Direction direction) {
      *
      * @param value a number that increases with the sort field's value
      */
-    public record Place(long value, GroupingKey key) {}
+    public record SortKey(long value, GroupingKey key) {}
 
-    Place place(Group group) {
+    SortKey sortKeyOf(Group group) {
         long value = switch (sort) {
             case KEY -> 0;
             case AGE -> -group.pushTimeNanos();
             case SIZE -> group.families().metricBytes();
             case LAST_FAILURE -> group.failure().timeNanos();
         };
-        return new Place(value, group.key());
+        return new SortKey(value, group.key());
     }
 
-    Comparator<Place> comparator() {
+    Comparator<SortKey> comparator() {
         if (sort == Sort.KEY) {
-            Comparator<Place> byKey = Comparator.comparing(Place::key);
+            Comparator<SortKey> byKey = Comparator.comparing(SortKey::key);
             return direction == Direction.ASC ? byKey : byKey.reversed();
         }
-        Comparator<Place> byValue = Comparator.comparingLong(Place::value);
-        return (direction == Direction.ASC ? byValue : byValue.reversed()).thenComparing(Place::key);
+        Comparator<SortKey> byValue = Comparator.comparingLong(SortKey::value);
+        return (direction == Direction.ASC ? byValue : byValue.reversed()).thenComparing(SortKey::key);
     }
 }

@@ -13,16 +13,16 @@ import java.util.Optional;
  *
  * @param groups the groups on this page, in the requested order
  * @param total the number of matching groups on all pages
- * @param before the number of groups on earlier pages
+ * @param offset the number of groups on earlier pages
  * @param previousCursor the previous page's cursor, or empty if there is no previous page or it is the first page
  * @param nextCursor the next page's cursor, or empty on the last page
  */
 public record GroupPage(
-        List<Group> groups, long total, long before, Optional<String> previousCursor, Optional<String> nextCursor) {
-    private record Placed(GroupOrder.Place place, Group group) {}
+        List<Group> groups, long total, long offset, Optional<String> previousCursor, Optional<String> nextCursor) {
+    private record SortableGroup(GroupOrder.SortKey sortKey, Group group) {}
 
     public static GroupPage of(StateView view, GroupQuery query) throws SelectorTooExpensiveException {
-        return of(query.groups(view), query);
+        return of(query.findGroups(view), query);
     }
 
     /**
@@ -31,32 +31,32 @@ public record GroupPage(
      * @param matching the matching groups on all pages
      */
     public static GroupPage of(List<Group> matching, GroupQuery query) {
-        Comparator<GroupOrder.Place> order = query.order().comparator();
-        Comparator<Placed> byPlace = Comparator.comparing(Placed::place, order);
+        Comparator<GroupOrder.SortKey> order = query.order().comparator();
+        Comparator<SortableGroup> bySortKey = Comparator.comparing(SortableGroup::sortKey, order);
         // One extra group in each direction shows whether there is another page.
         int limit = query.limit();
-        TopK<Placed> after = new TopK<>(byPlace, limit + 1);
-        TopK<Placed> before = new TopK<>(byPlace.reversed(), limit + 1);
+        TopK<SortableGroup> afterCursor = new TopK<>(bySortKey, limit + 1);
+        TopK<SortableGroup> beforeCursor = new TopK<>(bySortKey.reversed(), limit + 1);
         long beforeCount = 0;
         for (Group group : matching) {
-            GroupOrder.Place place = query.order().place(group);
+            GroupOrder.SortKey sortKey = query.order().sortKeyOf(group);
             boolean isAfter = query.cursor().isEmpty()
-                    || order.compare(place, query.cursor().get()) > 0;
-            (isAfter ? after : before).offer(new Placed(place, group));
+                    || order.compare(sortKey, query.cursor().get()) > 0;
+            (isAfter ? afterCursor : beforeCursor).offer(new SortableGroup(sortKey, group));
             beforeCount += isAfter ? 0 : 1;
         }
-        List<Placed> following = after.sorted();
-        List<Placed> preceding = before.sorted();
+        List<SortableGroup> following = afterCursor.toSortedList();
+        List<SortableGroup> preceding = beforeCursor.toSortedList();
         return new GroupPage(
-                following.stream().limit(limit).map(Placed::group).toList(),
+                following.stream().limit(limit).map(SortableGroup::group).toList(),
                 matching.size(),
                 beforeCount,
                 // The previous page's cursor is the group just before that page's first group.
-                preceding.size() > limit ? cursor(preceding.get(limit), query) : Optional.empty(),
-                following.size() > limit ? cursor(following.get(limit - 1), query) : Optional.empty());
+                preceding.size() > limit ? formatCursor(preceding.get(limit), query) : Optional.empty(),
+                following.size() > limit ? formatCursor(following.get(limit - 1), query) : Optional.empty());
     }
 
-    private static Optional<String> cursor(Placed placed, GroupQuery query) {
-        return Optional.of(PageCursors.format(placed.place, query.order()));
+    private static Optional<String> formatCursor(SortableGroup entry, GroupQuery query) {
+        return Optional.of(PageCursors.format(entry.sortKey, query.order()));
     }
 }

@@ -36,13 +36,13 @@ public final class GroupPath {
     /** Returns a group's path with some label values replaced by placeholders, which are not encoded. */
     public static Optional<String> of(GroupingKey key, NameRules rules, Function<Label, Optional<String>> placeholder) {
         GroupPath path = new GroupPath();
-        path.append(GroupingKey.JOB, key.job());
+        path.appendLabel(GroupingKey.JOB, key.job());
         for (Label label : key.labels()) {
-            if (!rules.allowsLabel(label.name())) {
+            if (!rules.isValidLabelName(label.name())) {
                 return Optional.empty();
             }
             if (!label.name().equals(GroupingKey.JOB)) {
-                String name = written(label.name(), rules);
+                String name = escapeLabelName(label.name(), rules);
                 placeholder
                         .apply(label)
                         .ifPresentOrElse(
@@ -51,13 +51,13 @@ public final class GroupPath {
                                         .append(name)
                                         .append('/')
                                         .append(text),
-                                () -> path.append(name, label.value()));
+                                () -> path.appendLabel(name, label.value()));
             }
         }
         return Optional.of(path.path.toString());
     }
 
-    private void append(String name, String value) {
+    private void appendLabel(String name, String value) {
         path.append('/').append(name);
         if (value.isEmpty()) {
             path.append("@base64/=");
@@ -67,11 +67,11 @@ public final class GroupPath {
                     .append(Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
         } else {
             path.append('/');
-            path.append(encoded(value));
+            path.append(percentEncode(value));
         }
     }
 
-    private static String encoded(String text) {
+    private static String percentEncode(String text) {
         StringBuilder encoded = new StringBuilder();
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
             if (UNRESERVED.indexOf(b) >= 0) {
@@ -87,9 +87,9 @@ public final class GroupPath {
      * Applies the Pushgateway's escaping to a label name with characters other than ASCII letters, digits and
      * underscores. With UTF-8 names enabled, also escapes names that already look escaped.
      */
-    private static String written(String name, NameRules rules) {
-        boolean plain = NameRules.LEGACY.allowsLabel(name);
-        if (plain && !(rules == NameRules.UTF8 && name.startsWith(ESCAPED_PREFIX))) {
+    private static String escapeLabelName(String name, NameRules rules) {
+        boolean isLegacyName = NameRules.LEGACY.isValidLabelName(name);
+        if (isLegacyName && !(rules == NameRules.UTF8 && name.startsWith(ESCAPED_PREFIX))) {
             return name;
         }
         StringBuilder escaped = new StringBuilder(ESCAPED_PREFIX);
@@ -97,10 +97,10 @@ public final class GroupPath {
             String character = Character.toString(c);
             if (c == '_') {
                 escaped.append("__");
-            } else if (NameRules.LEGACY.allowsLabel("x" + character)) {
+            } else if (NameRules.LEGACY.isValidLabelName("x" + character)) {
                 escaped.append(character);
             } else if (c >= FIRST_UNESCAPED) {
-                escaped.append(encoded(character)); // cannot be escaped, so is written literally
+                escaped.append(percentEncode(character)); // cannot be escaped, so is written literally
             } else {
                 escaped.append('_').append(Integer.toHexString(c)).append('_');
             }

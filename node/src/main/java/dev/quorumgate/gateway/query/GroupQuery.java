@@ -17,48 +17,48 @@ import java.util.Optional;
  * The filters, sort order and page of a group list request.
  *
  * @param selector selects groups by their grouping labels
- * @param text a lowercase substring that a grouping label value must contain, or empty for no filter
+ * @param substring a lowercase substring that a grouping label value must contain, or empty for no filter
  * @param search a search that the groups must also match
  * @param limit the maximum number of groups per page
  * @param cursor the position after which the page starts, or empty for the first page
  */
 public record GroupQuery(
         GroupSelector selector,
-        String text,
+        String substring,
         SearchQuery search,
         GroupOrder order,
         int limit,
-        Optional<GroupOrder.Place> cursor) {
+        Optional<GroupOrder.SortKey> cursor) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
     private static final int TEXT_LENGTH_MAX = 200;
 
     /** The parameters that {@link #of} reads. */
-    private static final String[] KNOWN = {
+    private static final String[] PARAMETER_NAMES = {
         SelectorParser.PARAMETER, "q", "sort", "order", "limit", "cursor", SearchQuery.PARAMETER
     };
 
-    public static String[] parameters() {
-        return KNOWN.clone();
+    public static String[] parameterNames() {
+        return PARAMETER_NAMES.clone();
     }
 
     /** Parses a group query from URL query parameters. */
     public static GroupQuery of(Parameters parameters) throws InvalidParameterException {
-        String text = parameters.one("q").orElse("");
-        if (text.length() > TEXT_LENGTH_MAX) {
+        String substring = parameters.singleValue("q").orElse("");
+        if (substring.length() > TEXT_LENGTH_MAX) {
             throw new InvalidParameterException(
-                    "q", "q: " + text.length() + " characters; at most " + TEXT_LENGTH_MAX + " are allowed");
+                    "q", "q: " + substring.length() + " characters; at most " + TEXT_LENGTH_MAX + " are allowed");
         }
-        GroupOrder.Sort sort = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        GroupOrder.Sort sort = parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
         GroupOrder order = new GroupOrder(
-                sort, parameters.word("order", GroupOrder.Direction.class).orElse(sort.usual()));
-        Optional<String> cursor = parameters.one("cursor");
+                sort, parameters.enumValue("order", GroupOrder.Direction.class).orElse(sort.defaultDirection()));
+        Optional<String> cursor = parameters.singleValue("cursor");
         return new GroupQuery(
-                SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)),
-                text.toLowerCase(Locale.ROOT),
+                SelectorParser.parseGroupSelector(parameters.allValues(SelectorParser.PARAMETER)),
+                substring.toLowerCase(Locale.ROOT),
                 SearchQuery.of(parameters),
                 order,
-                (int) parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
+                (int) parameters.longValue("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
                 cursor.isPresent() ? Optional.of(PageCursors.parse(cursor.get(), order)) : Optional.empty());
     }
 
@@ -69,32 +69,32 @@ public record GroupQuery(
      */
     public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
         Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
-        GroupOrder.Sort by = parameters.word("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
-        return new GroupQuery(selector, "", SearchQuery.ALL, new GroupOrder(by, by.usual()), limit, Optional.empty());
+        GroupOrder.Sort sortField = parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        return new GroupQuery(selector, "", SearchQuery.ALL, new GroupOrder(sortField, sortField.defaultDirection()), limit, Optional.empty());
     }
 
     /** Returns this query for the page at the given cursor. */
-    public GroupQuery after(Optional<String> other) throws InvalidParameterException {
+    public GroupQuery withCursor(Optional<String> newCursor) throws InvalidParameterException {
         return new GroupQuery(
                 selector,
-                text,
+                substring,
                 search,
                 order,
                 limit,
-                other.isPresent() ? Optional.of(PageCursors.parse(other.get(), order)) : Optional.empty());
+                newCursor.isPresent() ? Optional.of(PageCursors.parse(newCursor.get(), order)) : Optional.empty());
     }
 
     /** Returns the matching groups on all pages, sorted by grouping key. */
-    public List<Group> groups(StateView view) throws SelectorTooExpensiveException {
-        List<Group> matching = search.groups(view);
-        SelectorExecutor.retain(matching, selector);
-        matching.removeIf(group -> !text.isEmpty() && !hasText(group.key()));
+    public List<Group> findGroups(StateView view) throws SelectorTooExpensiveException {
+        List<Group> matching = search.findGroups(view);
+        SelectorExecutor.retainMatching(matching, selector);
+        matching.removeIf(group -> !substring.isEmpty() && !containsSubstring(group.key()));
         return matching;
     }
 
-    private boolean hasText(GroupingKey key) {
+    private boolean containsSubstring(GroupingKey key) {
         for (Label label : key.labels()) {
-            if (label.value().toLowerCase(Locale.ROOT).contains(text)) {
+            if (label.value().toLowerCase(Locale.ROOT).contains(substring)) {
                 return true;
             }
         }

@@ -19,36 +19,36 @@ public record JobQuery(
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 
-    public static String[] parameters() {
+    public static String[] parameterNames() {
         return new String[] {"job", SearchQuery.PARAMETER, "state", "sort", "order", "offset", "limit"};
     }
 
     public static JobQuery of(Parameters parameters) throws InvalidParameterException {
         return new JobQuery(
-                parameters.one("job").orElse(""),
+                parameters.singleValue("job").orElse(""),
                 SearchQuery.of(parameters),
-                parameters.word("state", Job.State.class),
-                orderOf(parameters),
-                parameters.number("offset", 0, Integer.MAX_VALUE).orElse(0),
-                parameters.number("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
+                parameters.enumValue("state", Job.State.class),
+                parseOrder(parameters),
+                parameters.longValue("offset", 0, Integer.MAX_VALUE).orElse(0),
+                parameters.longValue("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));
     }
 
-    private static JobOrder orderOf(Parameters parameters) throws InvalidParameterException {
-        JobOrder.Sort sort = parameters.word("sort", JobOrder.Sort.class).orElse(JobOrder.Sort.STATE);
+    private static JobOrder parseOrder(Parameters parameters) throws InvalidParameterException {
+        JobOrder.Sort sort = parameters.enumValue("sort", JobOrder.Sort.class).orElse(JobOrder.Sort.STATE);
         return parameters
-                .word("order", GroupOrder.Direction.class)
+                .enumValue("order", GroupOrder.Direction.class)
                 .map(direction -> new JobOrder(sort, direction == GroupOrder.Direction.DESC))
                 .orElse(JobOrder.of(sort));
     }
 
     /** Returns the matching jobs on all pages. */
-    public JobList jobs(JobEvaluator judge) {
+    public JobList findJobs(JobEvaluator evaluator) {
         try {
             return JobList.of(
-                            judge, JobSearch.names(search, judge).and(name -> job.isEmpty() || job.equals(name)), order)
-                    .in(state);
+                            evaluator, JobSearch.buildNameFilter(search, evaluator).and(name -> job.isEmpty() || job.equals(name)), order)
+                    .filterByState(state);
         } catch (SelectorTooExpensiveException | InvalidParameterException e) {
-            throw RequestException.invalid(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
+            throw RequestException.invalidParameter(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 }

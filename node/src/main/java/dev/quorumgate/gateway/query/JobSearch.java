@@ -30,7 +30,7 @@ public final class JobSearch {
     private final WordMatcher words;
 
     /** The names of the matching jobs. A list needs less memory than a set, and there may be as many jobs as groups. */
-    private final List<String> found = new ArrayList<>();
+    private final List<String> matchingJobs = new ArrayList<>();
 
     private JobSearch(SearchQuery search, Rules rules) {
         this.rules = rules;
@@ -39,42 +39,42 @@ public final class JobSearch {
     }
 
     /** Returns a predicate that accepts the names of the jobs that match the search. */
-    public static Predicate<String> names(SearchQuery search, JobEvaluator judge)
+    public static Predicate<String> buildNameFilter(SearchQuery search, JobEvaluator evaluator)
             throws SelectorTooExpensiveException, InvalidParameterException {
         if (search.isEmpty()) {
             return any -> true;
         }
-        JobSearch jobs = new JobSearch(search, judge.view().rules().document());
+        JobSearch jobSearch = new JobSearch(search, evaluator.view().rules().document());
         List<String> sorted =
-                search.selector().programSize() > 0 ? SelectorExecutor.alone(() -> jobs.find(judge)) : jobs.find(judge);
+                search.selector().programSize() > 0 ? SelectorExecutor.runExclusively(() -> jobSearch.findJobNames(evaluator)) : jobSearch.findJobNames(evaluator);
         return name -> Collections.binarySearch(sorted, name) >= 0;
     }
 
-    private List<String> find(JobEvaluator judge) throws SelectorTooExpensiveException {
-        StateView view = judge.view();
-        offerAll(view.byKey());
-        offerAll(view.history().gone().byKey());
-        for (GroupingKey key : keysWithoutGroup(view)) {
-            if (judge.maySee(key)) {
-                offer(Placeholders.awaited(key, 0));
+    private List<String> findJobNames(JobEvaluator evaluator) throws SelectorTooExpensiveException {
+        StateView view = evaluator.view();
+        addMatchingJobs(view.byKey());
+        addMatchingJobs(view.history().tombstones().byKey());
+        for (GroupingKey key : findKeysWithoutGroup(view)) {
+            if (evaluator.isVisible(key)) {
+                addJobIfMatches(Placeholders.forExpectedGroup(key, 0));
             }
         }
-        Collections.sort(found);
-        return found;
+        Collections.sort(matchingJobs);
+        return matchingJobs;
     }
 
-    private List<GroupingKey> keysWithoutGroup(StateView view) {
+    private List<GroupingKey> findKeysWithoutGroup(StateView view) {
         List<GroupingKey> keys = new ArrayList<>();
-        view.history().refused().byKey().forEachEntry((key, entry) -> keys.add(key));
+        view.history().refusedGroups().byKey().forEachEntry((key, entry) -> keys.add(key));
         view.history()
-                .ledgers()
+                .runCounters()
                 .byJob()
-                .forEachEntry((job, ledger) -> ledger.description().ifPresent(stated -> keys.add(stated.key())));
+                .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(settings -> keys.add(settings.key())));
         for (Rule rule : rules.list()) {
             // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
             if (rule.expectedJob().isPresent()
                     && !hasMatch(view.byKey(), rule.selector(), any -> true)
-                    && !hasMatch(view.history().gone().byKey(), rule.selector(), Group::isExpired)) {
+                    && !hasMatch(view.history().tombstones().byKey(), rule.selector(), Group::isExpired)) {
                 keys.add(rule.selector().commonKey());
             }
         }
@@ -82,31 +82,31 @@ public final class JobSearch {
     }
 
     private static boolean hasMatch(
-            SortedTree<GroupingKey, Group> groups, GroupSelector selector, Predicate<Group> counts) {
-        String job = selector.onlyJob().orElseThrow();
+            SortedTree<GroupingKey, Group> groups, GroupSelector selector, Predicate<Group> filter) {
+        String job = selector.exactJobName().orElseThrow();
         return groups.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job)).stream()
-                .anyMatch(group -> counts.test(group) && selector.matches(group.key()));
+                .anyMatch(group -> filter.test(group) && selector.matches(group.key()));
     }
 
-    private void offerAll(SortedTree<GroupingKey, Group> groups) throws SelectorTooExpensiveException {
+    private void addMatchingJobs(SortedTree<GroupingKey, Group> groups) throws SelectorTooExpensiveException {
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {
-                offer(leaf.value(i));
+                addJobIfMatches(leaf.value(i));
             }
         }
     }
 
-    private void offer(Group group) throws SelectorTooExpensiveException {
+    private void addJobIfMatches(Group group) throws SelectorTooExpensiveException {
         String job = group.key().job();
-        if (!found.isEmpty() && found.get(found.size() - 1).equals(job)) {
+        if (!matchingJobs.isEmpty() && matchingJobs.get(matchingJobs.size() - 1).equals(job)) {
             return;
         }
         // A matcher uses the first label with its name, so the rule's labels take precedence.
         List<Label> labels = new ArrayList<>(
-                rules.first(group.key(), Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()));
+                rules.findSetting(group.key(), Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()));
         labels.addAll(group.key().labels());
-        if (selection.chooses(labels) && words.matches(group, labels)) {
-            found.add(job);
+        if (selection.isSelected(labels) && words.matches(group, labels)) {
+            matchingJobs.add(job);
         }
     }
 }

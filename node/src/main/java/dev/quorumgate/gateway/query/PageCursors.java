@@ -12,34 +12,34 @@ import java.util.Base64;
 final class PageCursors {
     private static final String PARAMETER = "cursor";
     private static final byte FORMAT = 1;
-    private static final int HEAD_BYTES = 3 + Long.BYTES;
+    private static final int HEADER_BYTES = 3 + Long.BYTES;
 
     private PageCursors() {}
 
-    static String format(GroupOrder.Place place, GroupOrder order) {
-        byte[] key = place.key().encoded();
-        byte[] bytes = ByteBuffer.allocate(HEAD_BYTES + key.length)
+    static String format(GroupOrder.SortKey sortKey, GroupOrder order) {
+        byte[] key = sortKey.key().encoded();
+        byte[] bytes = ByteBuffer.allocate(HEADER_BYTES + key.length)
                 .put(FORMAT)
-                .put(order.sort().code())
-                .put(order.direction().code())
-                .putLong(place.value())
+                .put(order.sort().cursorCode())
+                .put(order.direction().cursorCode())
+                .putLong(sortKey.value())
                 .put(key)
                 .array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    static GroupOrder.Place parse(String cursor, GroupOrder order) throws InvalidParameterException {
+    static GroupOrder.SortKey parse(String cursor, GroupOrder order) throws InvalidParameterException {
         ByteBuffer bytes;
         try {
             bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(cursor));
         } catch (IllegalArgumentException e) {
-            throw unknown();
+            throw invalidCursorError();
         }
-        if (bytes.remaining() < HEAD_BYTES || bytes.get() != FORMAT) {
-            throw unknown();
+        if (bytes.remaining() < HEADER_BYTES || bytes.get() != FORMAT) {
+            throw invalidCursorError();
         }
-        if (bytes.get() != order.sort().code()
-                || bytes.get() != order.direction().code()) {
+        if (bytes.get() != order.sort().cursorCode()
+                || bytes.get() != order.direction().cursorCode()) {
             throw new InvalidParameterException(
                     PARAMETER,
                     "this cursor belongs to a list with a different sort order; use it with the same sort and order");
@@ -48,13 +48,13 @@ final class PageCursors {
         byte[] key = new byte[bytes.remaining()];
         bytes.get(key);
         try {
-            return new GroupOrder.Place(value, GroupingKey.decode(key));
+            return new GroupOrder.SortKey(value, GroupingKey.decode(key));
         } catch (IllegalArgumentException e) {
-            throw unknown();
+            throw invalidCursorError();
         }
     }
 
-    private static InvalidParameterException unknown() {
+    private static InvalidParameterException invalidCursorError() {
         return new InvalidParameterException(
                 PARAMETER,
                 "not a cursor; use next_cursor of the previous response, or leave it out to start from the beginning");

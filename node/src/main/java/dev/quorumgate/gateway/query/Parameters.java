@@ -22,39 +22,39 @@ public final class Parameters {
     /**
      * Wraps query parameters after validating their names.
      *
-     * @param known the allowed parameter names
+     * @param allowedNames the allowed parameter names
      * @throws InvalidParameterException if there is an unknown parameter
      */
-    public static Parameters of(Map<String, List<String>> values, String... known) throws InvalidParameterException {
+    public static Parameters of(Map<String, List<String>> values, String... allowedNames) throws InvalidParameterException {
         for (String name : values.keySet()) {
-            if (!Arrays.asList(known).contains(name)) {
+            if (!Arrays.asList(allowedNames).contains(name)) {
                 throw new InvalidParameterException(
                         name,
                         "unknown parameter \"" + name + "\"; "
-                                + (known.length == 0
+                                + (allowedNames.length == 0
                                         ? "this path has none"
-                                        : "known parameters are " + String.join(", ", known)));
+                                        : "known parameters are " + String.join(", ", allowedNames)));
             }
         }
         return new Parameters(values);
     }
 
-    public List<String> all(String name) {
+    public List<String> allValues(String name) {
         return values.getOrDefault(name, List.of());
     }
 
     /** Returns the value of a parameter that may occur at most once, or empty if it is absent. */
-    public Optional<String> one(String name) throws InvalidParameterException {
-        List<String> given = all(name);
-        if (given.size() > 1) {
-            throw new InvalidParameterException(name, name + " occurs " + given.size() + " times; use it once");
+    public Optional<String> singleValue(String name) throws InvalidParameterException {
+        List<String> occurrences = allValues(name);
+        if (occurrences.size() > 1) {
+            throw new InvalidParameterException(name, name + " occurs " + occurrences.size() + " times; use it once");
         }
-        return given.stream().findFirst();
+        return occurrences.stream().findFirst();
     }
 
     /** Returns the value of a boolean parameter, which defaults to false. */
-    public boolean isOn(String name) throws InvalidParameterException {
-        String value = one(name).orElse("false");
+    public boolean booleanValue(String name) throws InvalidParameterException {
+        String value = singleValue(name).orElse("false");
         if (!value.equals("true") && !value.equals("false")) {
             throw new InvalidParameterException(name, name + ": expected true or false, got \"" + value + "\"");
         }
@@ -62,8 +62,8 @@ public final class Parameters {
     }
 
     /** Returns the value of an integer parameter that must be in the given range, or empty if it is absent. */
-    public OptionalLong number(String name, long min, long max) throws InvalidParameterException {
-        Optional<String> value = one(name);
+    public OptionalLong longValue(String name, long min, long max) throws InvalidParameterException {
+        Optional<String> value = singleValue(name);
         if (value.isEmpty()) {
             return OptionalLong.empty();
         }
@@ -80,14 +80,14 @@ public final class Parameters {
     }
 
     /** Returns the enum constant whose lowercase name is the parameter's value, or empty if the parameter is absent. */
-    <E extends Enum<E>> Optional<E> word(String name, Class<E> type) throws InvalidParameterException {
-        Optional<String> value = one(name);
+    <E extends Enum<E>> Optional<E> enumValue(String name, Class<E> type) throws InvalidParameterException {
+        Optional<String> value = singleValue(name);
         if (value.isEmpty()) {
             return Optional.empty();
         }
-        for (E each : type.getEnumConstants()) {
-            if (each.name().toLowerCase(Locale.ROOT).equals(value.get())) {
-                return Optional.of(each);
+        for (E constant : type.getEnumConstants()) {
+            if (constant.name().toLowerCase(Locale.ROOT).equals(value.get())) {
+                return Optional.of(constant);
             }
         }
         throw new InvalidParameterException(

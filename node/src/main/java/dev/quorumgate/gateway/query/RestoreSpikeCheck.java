@@ -16,31 +16,31 @@ import org.jspecify.annotations.Nullable;
  * Detects totals that would jump if restored from the trash, because they have been pushed again since their deletion.
  * A restore adds the deleted counts to them, which Prometheus interprets as new events.
  *
- * @param byDeletion the name of one affected metric for each affected deletion ID
+ * @param metricByDeletion the name of one affected metric for each affected deletion ID
  */
-public record RestoreSpikeCheck(SortedMap<Long, String> byDeletion) {
-    void add(StateView view, DeletedGroup deleted) {
-        Group present = view.byKey().get(deleted.key());
-        if (present != null
-                && !byDeletion.containsKey(deleted.deletion())
-                && present.isSum(view.rules().document())) {
+public record RestoreSpikeCheck(SortedMap<Long, String> metricByDeletion) {
+    void checkGroup(StateView view, DeletedGroup deleted) {
+        Group current = view.byKey().get(deleted.key());
+        if (current != null
+                && !metricByDeletion.containsKey(deleted.deletion())
+                && current.isAggregated(view.rules().document())) {
             deleted.families().stream()
-                    .filter(old -> jumps(old, present.families().get(old.name())))
+                    .filter(family -> wouldSpike(family, current.families().get(family.name())))
                     .findFirst()
-                    .ifPresent(old -> byDeletion.put(deleted.deletion(), old.name()));
+                    .ifPresent(family -> metricByDeletion.put(deleted.deletion(), family.name()));
         }
     }
 
-    private static boolean jumps(GroupFamily deleted, @Nullable GroupFamily present) {
-        if (present == null
-                || !(GaugeMode.isIgnoredFor(present.metadata().type())
-                        || present.name().endsWith("_total"))) {
+    private static boolean wouldSpike(GroupFamily deleted, @Nullable GroupFamily current) {
+        if (current == null
+                || !(GaugeMode.isIgnoredFor(current.metadata().type())
+                        || current.name().endsWith("_total"))) {
             return false;
         }
         SeriesTree series =
-                Objects.requireNonNullElseGet(present.tree(), () -> SeriesTree.of(present.family(), 0, steps -> {}));
-        for (MetricCursor old = deleted.family().cursor(); old.nextMetric(); ) {
-            if (series.has(old)) {
+                Objects.requireNonNullElseGet(current.tree(), () -> SeriesTree.of(current.family(), 0, workUnits -> {}));
+        for (MetricCursor cursor = deleted.family().cursor(); cursor.nextMetric(); ) {
+            if (series.contains(cursor)) {
                 return true;
             }
         }
@@ -48,13 +48,13 @@ public record RestoreSpikeCheck(SortedMap<Long, String> byDeletion) {
     }
 
     /** Returns a warning about totals that the restore would make jump, or an empty string if there are none. */
-    public String warning() {
-        if (byDeletion.isEmpty()) {
+    public String formatWarning() {
+        if (metricByDeletion.isEmpty()) {
             return "";
         }
-        long latest = byDeletion.lastKey();
+        long latest = metricByDeletion.lastKey();
         return "the restore adds deleted counts to totals that are in use again, such as "
-                + ControlCharacters.escape(Objects.requireNonNull(byDeletion.get(latest))) + " (deletion " + latest
+                + ControlCharacters.escape(Objects.requireNonNull(metricByDeletion.get(latest))) + " (deletion " + latest
                 + "); rate() and increase() show this jump as new events, so alerts may fire";
     }
 }

@@ -27,17 +27,17 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
 
     private static final int WORDS_MAX = 10;
     private static final int WORD_LENGTH_MAX = 200;
-    private static final Pattern BARE = Pattern.compile("[\\w.:/-]+");
+    private static final Pattern UNQUOTED_VALUE = Pattern.compile("[\\w.:/-]+");
 
     public static SearchQuery of(Parameters parameters) throws InvalidParameterException {
-        return of(parameters.one(PARAMETER).orElse(""));
+        return of(parameters.singleValue(PARAMETER).orElse(""));
     }
 
     /** Parses a search. Only values and words that contain spaces, commas or braces need quotes. */
     public static SearchQuery of(String text) throws InvalidParameterException {
         SearchQuery search;
         try {
-            SelectorParser.Terms terms = SelectorParser.search(text);
+            SelectorParser.SearchTerms terms = SelectorParser.parseSearch(text);
             search = new SearchQuery(terms.selector(), terms.words());
         } catch (InvalidParameterException e) {
             throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
@@ -52,18 +52,18 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
     }
 
     /** Returns the search term that matches a label, such as {@code instance=web-17}. */
-    public static String term(Label label) {
-        return labelName(label.name()) + "="
-                + (BARE.matcher(label.value()).matches() ? label.value() : quoted(label.value()));
+    public static String formatTerm(Label label) {
+        return formatLabelName(label.name()) + "="
+                + (UNQUOTED_VALUE.matcher(label.value()).matches() ? label.value() : quote(label.value()));
     }
 
     /** Returns a label name, quoted if PromQL and the search syntax require it. */
-    public static String labelName(String name) {
-        return NameRules.LEGACY.allowsLabel(name) ? name : quoted(name);
+    public static String formatLabelName(String name) {
+        return NameRules.LEGACY.isValidLabelName(name) ? name : quote(name);
     }
 
     /** Quotes and escapes a string as a PromQL string literal. */
-    public static String quoted(String text) {
+    public static String quote(String text) {
         return '"'
                 + text.replace("\\", "\\\\")
                         .replace("\"", "\\\"")
@@ -78,27 +78,27 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
     }
 
     /** Returns a mutable list of the matching groups, sorted by grouping key. */
-    public List<Group> groups(StateView view) throws SelectorTooExpensiveException {
-        String job = selector.onlyJob().orElse("");
-        List<Group> found = new ArrayList<>();
+    public List<Group> findGroups(StateView view) throws SelectorTooExpensiveException {
+        String job = selector.exactJobName().orElse("");
+        List<Group> matches = new ArrayList<>();
         if (job.isEmpty()) {
-            view.byKey().forEachEntry((key, group) -> found.add(group));
+            view.byKey().forEachEntry((key, group) -> matches.add(group));
         } else {
-            found.addAll(view.byKey()
+            matches.addAll(view.byKey()
                     .valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job)));
         }
-        SelectorExecutor.retain(found, selector);
+        SelectorExecutor.retainMatching(matches, selector);
         WordMatcher matcher = new WordMatcher(words);
-        found.removeIf(group -> !matcher.matches(group));
-        return found;
+        matches.removeIf(group -> !matcher.matches(group));
+        return matches;
     }
 
-    /** Returns whether deleting the result of {@link #groups} needs the permission to delete everything. */
-    public boolean amountsToWipe(List<Group> found, StateView view) {
-        return selector.choosesAnyJob()
+    /** Returns whether deleting the result of {@link #findGroups} needs the permission to delete everything. */
+    public boolean requiresWipePermission(List<Group> matches, StateView view) {
+        return selector.matchesAnyJob()
                 && (words.isEmpty()
-                        || (found.size() == view.byKey().size()
-                                && found.stream()
+                        || (matches.size() == view.byKey().size()
+                                && matches.stream()
                                                 .map(group -> group.key().job())
                                                 .distinct()
                                                 .count()
@@ -106,16 +106,16 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
     }
 
     /** Returns the refused pushes whose grouping keys match this search. */
-    public List<RefusedPush> refusedPushes(List<RefusedPush> pushes) throws SelectorTooExpensiveException {
+    public List<RefusedPush> filterRefusedPushes(List<RefusedPush> pushes) throws SelectorTooExpensiveException {
         Selection selection = new Selection(selector, Selection.STEPS_MAX);
         WordMatcher matcher = new WordMatcher(words);
-        List<RefusedPush> found = new ArrayList<>();
+        List<RefusedPush> matches = new ArrayList<>();
         for (RefusedPush push : pushes) {
             GroupingKey key = push.key().orElse(null);
-            if (key == null ? isEmpty() : selection.chooses(key) && matcher.matches(key)) {
-                found.add(push);
+            if (key == null ? isEmpty() : selection.isSelected(key) && matcher.matches(key)) {
+                matches.add(push);
             }
         }
-        return found;
+        return matches;
     }
 }

@@ -15,26 +15,26 @@ final class SelectorExecutor {
     private SelectorExecutor() {}
 
     /** A task that evaluates a selector through a {@link Selection}. */
-    interface Selecting<T> {
+    interface SelectionTask<T> {
         T run() throws SelectorTooExpensiveException, InvalidParameterException;
     }
 
-    static synchronized <T> T alone(Selecting<T> work) throws SelectorTooExpensiveException, InvalidParameterException {
-        return work.run();
+    static synchronized <T> T runExclusively(SelectionTask<T> task) throws SelectorTooExpensiveException, InvalidParameterException {
+        return task.run();
     }
 
     /** Removes the groups that a selector does not match. */
-    static void retain(List<Group> groups, GroupSelector selector) throws SelectorTooExpensiveException {
+    static void retainMatching(List<Group> groups, GroupSelector selector) throws SelectorTooExpensiveException {
         if (!selector.matchers().isEmpty()) {
-            retain(groups, new Selection(selector, Selection.STEPS_MAX));
+            retainMatching(groups, new Selection(selector, Selection.STEPS_MAX));
         }
     }
 
-    private static synchronized void retain(List<Group> groups, Selection selection)
+    private static synchronized void retainMatching(List<Group> groups, Selection selection)
             throws SelectorTooExpensiveException {
         int kept = 0;
         for (int i = 0; i < groups.size(); i++) {
-            if (selection.chooses(groups.get(i).key())) {
+            if (selection.isSelected(groups.get(i).key())) {
                 groups.set(kept++, groups.get(i));
             }
         }

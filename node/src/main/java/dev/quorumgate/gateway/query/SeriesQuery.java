@@ -30,18 +30,18 @@ import java.util.stream.Collectors;
  * counts as one series.
  */
 public final class SeriesQuery {
-    private static final int METRICS_NAMED_MAX = 100;
-    private static final int SERIES_NAMED_MAX = 20;
+    private static final int METRICS_LISTED_MAX = 100;
+    private static final int SERIES_LISTED_MAX = 20;
 
     private final GroupingKey key;
-    private final String text;
-    private final GroupSelector ofNames;
-    private final GroupSelector ofLabels;
+    private final String selectorText;
+    private final GroupSelector nameSelector;
+    private final GroupSelector labelSelector;
     private final Set<String> labelNames;
     private final boolean isExact;
 
     /** A metric with its matching and total series counts. */
-    public record Metric(String name, int matching, int seriesCount) {}
+    public record Metric(String name, int matchCount, int seriesCount) {}
 
     /** A series with all its labels. */
     public record Series(String name, List<Label> labels) {}
@@ -53,14 +53,14 @@ public final class SeriesQuery {
      * @param series the first few matching series
      * @param bytes the approximate space that the matching series need in the trash
      */
-    public record Found(long count, List<Metric> metrics, List<Series> series, long bytes, Command deletion) {}
+    public record Result(long count, List<Metric> metrics, List<Series> series, long bytes, Command deleteCommand) {}
 
-    private SeriesQuery(GroupingKey key, String text, GroupSelector selector, boolean isExact) {
+    private SeriesQuery(GroupingKey key, String selectorText, GroupSelector selector, boolean isExact) {
         this.key = key;
-        this.text = text;
-        this.ofNames = selector.only(matcher -> matcher.name().equals(SelectorParser.METRIC_NAME));
-        this.ofLabels = selector.only(matcher -> !matcher.name().equals(SelectorParser.METRIC_NAME));
-        this.labelNames = ofLabels.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
+        this.selectorText = selectorText;
+        this.nameSelector = selector.filterMatchers(matcher -> matcher.name().equals(SelectorParser.METRIC_NAME));
+        this.labelSelector = selector.filterMatchers(matcher -> !matcher.name().equals(SelectorParser.METRIC_NAME));
+        this.labelNames = labelSelector.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
         this.isExact = isExact;
     }
 
@@ -71,14 +71,14 @@ public final class SeriesQuery {
      *     can neither express this, nor distinguish an empty label from a missing label
      */
     public static SeriesQuery of(GroupingKey key, String selector, boolean isExact) throws InvalidParameterException {
-        GroupSelector parsed = SelectorParser.series(selector);
+        GroupSelector parsed = SelectorParser.parseSeriesSelector(selector);
         if (parsed.matchers().stream().allMatch(matcher -> matcher.matches(""))) {
-            throw invalid("the selector needs a metric name, or a matcher that does not match the empty value, as in"
+            throw invalidSelectorError("the selector needs a metric name, or a matcher that does not match the empty value, as in"
                     + " views_total or {release=\"1.0\"}");
         }
         SeriesQuery query = new SeriesQuery(key, selector, parsed, isExact);
-        if (query.metricName().filter(TimeFamilies::reserves).isPresent()) {
-            throw invalid(query.metricName().orElseThrow()
+        if (query.metricName().filter(TimeFamilies::isReservedName).isPresent()) {
+            throw invalidSelectorError(query.metricName().orElseThrow()
                     + " is kept by the gateway for each group, and is deleted only with the whole group");
         }
         return query;
@@ -90,20 +90,20 @@ public final class SeriesQuery {
 
     @Override
     public String toString() {
-        return text + " in " + key;
+        return selectorText + " in " + key;
     }
 
     /** Returns the matching series, or empty if the group does not exist. */
-    public Optional<Found> find(StateView view) throws InvalidParameterException {
-        for (GroupingKey reading : key.readings()) {
-            Group group = view.byKey().get(reading);
+    public Optional<Result> find(StateView view) throws InvalidParameterException {
+        for (GroupingKey candidateKey : key.lookupCandidates()) {
+            Group group = view.byKey().get(candidateKey);
             if (group != null) {
-                refusePartOfDistribution(group);
+                rejectBucketOrSumName(group);
                 try {
-                    boolean hasPatterns = ofNames.programSize() + ofLabels.programSize() > 0;
-                    return Optional.of(hasPatterns ? SelectorExecutor.alone(() -> find(group)) : find(group));
+                    boolean hasPatterns = nameSelector.programSize() + labelSelector.programSize() > 0;
+                    return Optional.of(hasPatterns ? SelectorExecutor.runExclusively(() -> find(group)) : find(group));
                 } catch (SelectorTooExpensiveException e) {
-                    throw invalid(
+                    throw invalidSelectorError(
                             "the patterns take too long to match the series of this group; use simpler patterns, or add a metric name or an equality matcher, which are evaluated first");
                 }
             }
@@ -111,69 +111,69 @@ public final class SeriesQuery {
         return Optional.empty();
     }
 
-    private Found find(Group group) throws SelectorTooExpensiveException, InvalidParameterException {
-        Selection byName = new Selection(ofNames, Selection.STEPS_MAX);
-        Selection byLabels = new Selection(ofLabels, Selection.STEPS_MAX);
-        boolean isWhole = labelNames.isEmpty() && !isExact;
-        SeriesChangeBuilder choice = new SeriesChangeBuilder(group.key());
+    private Result find(Group group) throws SelectorTooExpensiveException, InvalidParameterException {
+        Selection byName = new Selection(nameSelector, Selection.STEPS_MAX);
+        Selection byLabels = new Selection(labelSelector, Selection.STEPS_MAX);
+        boolean selectsWholeFamily = labelNames.isEmpty() && !isExact;
+        SeriesChangeBuilder change = new SeriesChangeBuilder(group.key());
         List<Metric> metrics = new ArrayList<>();
         List<Series> series = new ArrayList<>();
         long bytes = 0;
         for (String name : group.familyNames()) {
-            if (!byName.chooses(List.of(new Label(SelectorParser.METRIC_NAME, name)))) {
+            if (!byName.isSelected(List.of(new Label(SelectorParser.METRIC_NAME, name)))) {
                 continue;
             }
             MetricFamily family = group.metrics(name);
-            refuseMatcherOnParts(family);
-            BitSet chosen = new BitSet();
+            rejectBucketMatcher(family);
+            BitSet selected = new BitSet();
             int position = 0;
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); position++) {
                 List<Label> labels = metric.labels();
-                if ((!isExact || hasExactly(labels, group.key())) && byLabels.chooses(labels)) {
-                    chosen.set(position);
+                if ((!isExact || hasExactLabelNames(labels, group.key())) && byLabels.isSelected(labels)) {
+                    selected.set(position);
                     bytes += DeletedGroup.SERIES_BYTES + metric.metricEnd() - metric.metricStart();
-                    if (series.size() < SERIES_NAMED_MAX) {
+                    if (series.size() < SERIES_LISTED_MAX) {
                         series.add(new Series(name, labels));
                     }
                 }
             }
-            if (isWhole) {
-                choice.addAll(family);
+            if (selectsWholeFamily) {
+                change.addFamily(family);
             } else {
                 int[] next = {0};
-                choice.add(family, any -> chosen.get(next[0]++));
+                change.addMatching(family, any -> selected.get(next[0]++));
             }
-            if (!chosen.isEmpty() && metrics.size() < METRICS_NAMED_MAX) {
-                metrics.add(new Metric(name, chosen.cardinality(), family.metricCount()));
+            if (!selected.isEmpty() && metrics.size() < METRICS_LISTED_MAX) {
+                metrics.add(new Metric(name, selected.cardinality(), family.metricCount()));
             }
         }
-        return new Found(choice.count(), metrics, series, bytes, choice.command(Command.SeriesAction.DELETE));
+        return new Result(change.seriesCount(), metrics, series, bytes, change.build(Command.SeriesAction.DELETE));
     }
 
-    private boolean hasExactly(List<Label> labels, GroupingKey group) {
-        int named = 0;
+    private boolean hasExactLabelNames(List<Label> labels, GroupingKey group) {
+        int matchedNames = 0;
         for (Label label : labels) {
             if (labelNames.contains(label.name())) {
-                named++;
-            } else if (!group.has(label.name()) && !label.equals(GroupingKey.NO_INSTANCE)) {
+                matchedNames++;
+            } else if (!group.hasLabel(label.name()) && !label.equals(GroupingKey.NO_INSTANCE)) {
                 return false;
             }
         }
-        return named == labelNames.size();
+        return matchedNames == labelNames.size();
     }
 
     /**
      * Rejects a histogram or summary component such as {@code x_bucket}. Users copy these names from Prometheus, but
      * they match no stored metric.
      */
-    private void refusePartOfDistribution(Group group) throws InvalidParameterException {
+    private void rejectBucketOrSumName(Group group) throws InvalidParameterException {
         String name = metricName().orElse("");
-        String whole = name.replaceFirst("_(bucket|g?sum|g?count)$", "");
-        GroupFamily family = group.families().get(whole);
+        String baseName = name.replaceFirst("_(bucket|g?sum|g?count)$", "");
+        GroupFamily family = group.families().get(baseName);
         if (family != null
                 && group.families().get(name) == null
-                && partLabel(family.metadata().type()).isPresent()) {
-            throw invalid(name + " is a part of " + whole + ", and cannot be deleted alone; select " + whole);
+                && bucketOrQuantileLabel(family.metadata().type()).isPresent()) {
+            throw invalidSelectorError(name + " is a part of " + baseName + ", and cannot be deleted alone; select " + baseName);
         }
     }
 
@@ -181,15 +181,15 @@ public final class SeriesQuery {
      * Rejects a matcher on {@code le} or {@code quantile}. Stored series lack these labels, so {@code le!="1"} would
      * delete all buckets.
      */
-    private void refuseMatcherOnParts(MetricFamily family) throws InvalidParameterException {
-        Optional<String> label = partLabel(family.type()).filter(labelNames::contains);
+    private void rejectBucketMatcher(MetricFamily family) throws InvalidParameterException {
+        Optional<String> label = bucketOrQuantileLabel(family.type()).filter(labelNames::contains);
         if (label.isPresent()) {
-            throw invalid("single buckets or quantiles of " + family.name()
+            throw invalidSelectorError("single buckets or quantiles of " + family.name()
                     + " cannot be deleted; remove the matcher for " + label.get() + ", or name another metric");
         }
     }
 
-    private static Optional<String> partLabel(MetricType type) {
+    private static Optional<String> bucketOrQuantileLabel(MetricType type) {
         return switch (type) {
             case HISTOGRAM, GAUGE_HISTOGRAM -> Optional.of("le");
             case SUMMARY -> Optional.of("quantile");
@@ -198,13 +198,13 @@ public final class SeriesQuery {
     }
 
     private Optional<String> metricName() {
-        return ofNames.matchers().stream()
+        return nameSelector.matchers().stream()
                 .filter(matcher -> matcher.operator() == LabelMatcher.Operator.EQUAL)
                 .map(LabelMatcher::value)
                 .findFirst();
     }
 
-    private static InvalidParameterException invalid(String why) {
-        return new InvalidParameterException(SelectorParser.PARAMETER, why);
+    private static InvalidParameterException invalidSelectorError(String message) {
+        return new InvalidParameterException(SelectorParser.PARAMETER, message);
     }
 }

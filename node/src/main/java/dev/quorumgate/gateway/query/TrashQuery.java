@@ -25,17 +25,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * Selects deleted groups and series that can be restored.
  *
- * @param deletion the ID of the only deletion to select, or empty for any
+ * @param deletionId the ID of the only deletion to select, or empty for any
  * @param maxAgeSeconds the maximum age of the selected deletions, or empty for any
  */
-public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong maxAgeSeconds) {
+public record TrashQuery(SearchQuery search, OptionalLong deletionId, OptionalLong maxAgeSeconds) {
     public static final String DELETION = "deletion";
     public static final String MAX_AGE = "max_age_seconds";
 
     /** The maximum number of deletions in an API response. */
     public static final int LISTED_MAX = 100;
 
-    private static final int METRICS_NAMED_MAX = 10;
+    private static final int METRICS_LISTED_MAX = 10;
 
     /**
      * The series that one request deleted from a group. They are selected and restored together.
@@ -52,7 +52,7 @@ public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong
                             .mapToLong(GroupFamily::metricCount)
                             .sum(),
                     deleted.group().familyNames().stream()
-                            .limit(METRICS_NAMED_MAX)
+                            .limit(METRICS_LISTED_MAX)
                             .toList());
         }
     }
@@ -63,85 +63,85 @@ public record TrashQuery(SearchQuery search, OptionalLong deletion, OptionalLong
     public static TrashQuery of(Parameters parameters) throws InvalidParameterException {
         return new TrashQuery(
                 SearchQuery.of(parameters),
-                parameters.number(DELETION, 1, Long.MAX_VALUE),
-                parameters.number(MAX_AGE, 1, Trash.RETENTION.toSeconds()));
+                parameters.longValue(DELETION, 1, Long.MAX_VALUE),
+                parameters.longValue(MAX_AGE, 1, Trash.RETENTION.toSeconds()));
     }
 
     public boolean selectsAll() {
-        return search.isEmpty() && deletion.isEmpty() && maxAgeSeconds.isEmpty();
+        return search.isEmpty() && deletionId.isEmpty() && maxAgeSeconds.isEmpty();
     }
 
     /**
      * The restorable deletions that match a trash query.
      *
      * @param deletions the group deletions, newest first
-     * @param pushedAgain the number of matching groups that are omitted because newer pushes have replaced them
+     * @param replacedCount the number of matching groups that are omitted because newer pushes have replaced them
      *     completely
      * @param seriesDeletions the series deletions, newest first
      */
-    public record Found(
-            List<Deletion> deletions, int pushedAgain, List<SeriesDeletion> seriesDeletions, RestoreSpikeCheck jumps) {
-        public long series() {
+    public record Result(
+            List<Deletion> deletions, int replacedCount, List<SeriesDeletion> seriesDeletions, RestoreSpikeCheck spikeCheck) {
+        public long seriesCount() {
             return seriesDeletions.stream().mapToLong(SeriesDeletion::series).sum();
         }
 
-        public List<GroupingKey> groups() {
+        public List<GroupingKey> groupKeys() {
             return deletions.stream().flatMap(each -> each.groups.stream()).toList();
         }
     }
 
-    public Found find(StateView view, Instant now) throws SelectorTooExpensiveException {
+    public Result find(StateView view, Instant now) throws SelectorTooExpensiveException {
         Selection selection = new Selection(search.selector(), Selection.STEPS_MAX);
         WordMatcher words = new WordMatcher(search.words());
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         SortedMap<Long, Deletion> byId = new TreeMap<>(Comparator.reverseOrder());
-        int pushedAgain = 0;
-        RestoreSpikeCheck jumps = new RestoreSpikeCheck(new TreeMap<>());
+        int replacedCount = 0;
+        RestoreSpikeCheck spikeCheck = new RestoreSpikeCheck(new TreeMap<>());
         for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup group = leaf.value(i);
-                if (!(isCandidate(group, nowNanos) && selection.chooses(group.key()) && words.matches(group.group()))) {
+                if (!(matchesIdAndAge(group, nowNanos) && selection.isSelected(group.key()) && words.matches(group.group()))) {
                     continue;
                 }
-                Group present = view.byKey().get(group.key());
-                if (present != null && isPushedAgain(view, group, present)) {
-                    pushedAgain++;
+                Group current = view.byKey().get(group.key());
+                if (current != null && isReplacedByNewerPush(view, group, current)) {
+                    replacedCount++;
                 } else {
                     byId.computeIfAbsent(
                                     group.deletion(), id -> new Deletion(id, group.deletedAtNanos(), new ArrayList<>()))
                             .groups
                             .add(group.key());
-                    jumps.add(view, group);
+                    spikeCheck.checkGroup(view, group);
                 }
             }
         }
         List<SeriesDeletion> series = new ArrayList<>();
         for (Leaf<Long, DeletedGroup> leaf : view.history().trash().series()) {
             for (int i = 0; i < leaf.size(); i++) {
-                DeletedGroup part = leaf.value(i);
-                if (isCandidate(part, nowNanos) && selection.chooses(part.key()) && words.matches(part.group())) {
-                    series.add(SeriesDeletion.of(part));
-                    jumps.add(view, part);
+                DeletedGroup deletedSeries = leaf.value(i);
+                if (matchesIdAndAge(deletedSeries, nowNanos) && selection.isSelected(deletedSeries.key()) && words.matches(deletedSeries.group())) {
+                    series.add(SeriesDeletion.of(deletedSeries));
+                    spikeCheck.checkGroup(view, deletedSeries);
                 }
             }
         }
         Collections.reverse(series);
-        return new Found(List.copyOf(byId.values()), pushedAgain, series, jumps);
+        return new Result(List.copyOf(byId.values()), replacedCount, series, spikeCheck);
     }
 
     /**
      * Returns whether newer pushes have replaced a deleted group, so that a restore skips it. While the cluster still
      * uses log format 8, any newer push has that effect.
      */
-    private static boolean isPushedAgain(StateView view, DeletedGroup deleted, Group present) {
-        return view.format() < LogFormat.CHECKS
-                ? present.wasPushed()
-                : deleted.isReplacedBy(present, present.isSum(view.rules().document()));
+    private static boolean isReplacedByNewerPush(StateView view, DeletedGroup deleted, Group current) {
+        return view.logFormat() < LogFormat.CHECKS
+                ? current.wasPushed()
+                : deleted.isReplacedBy(current, current.isAggregated(view.rules().document()));
     }
 
-    private boolean isCandidate(DeletedGroup group, long nowNanos) {
+    private boolean matchesIdAndAge(DeletedGroup group, long nowNanos) {
         return !group.isExpired(nowNanos)
-                && deletion.orElse(group.deletion()) == group.deletion()
+                && deletionId.orElse(group.deletion()) == group.deletion()
                 && nowNanos - group.deletedAtNanos() <= TimeUnit.SECONDS.toNanos(maxAgeSeconds.orElse(Long.MAX_VALUE));
     }
 }

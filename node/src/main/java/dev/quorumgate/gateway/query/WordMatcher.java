@@ -28,7 +28,7 @@ final class WordMatcher {
     /** Returns whether every search word occurs in the group, using {@code labels} in place of its grouping labels. */
     boolean matches(Group group, List<Label> labels) {
         for (String word : words) {
-            if (!isIn(word, labels) && !isInFamilies(word, group)) {
+            if (!occursIn(word, labels) && !occursInFamilies(word, group)) {
                 return false;
             }
         }
@@ -36,30 +36,30 @@ final class WordMatcher {
     }
 
     boolean matches(GroupingKey key) {
-        return words.stream().allMatch(word -> isIn(word, key.labels()));
+        return words.stream().allMatch(word -> occursIn(word, key.labels()));
     }
 
-    private static boolean isIn(String word, List<Label> labels) {
+    private static boolean occursIn(String word, List<Label> labels) {
         for (Label label : labels) {
-            if (isIn(word, label.value())) {
+            if (occursIn(word, label.value())) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isInFamilies(String word, Group group) {
+    private static boolean occursInFamilies(String word, Group group) {
         List<String> names = group.familyNames();
         for (String name : names) {
-            if (isIn(word, name)) {
+            if (occursIn(word, name)) {
                 return true;
             }
         }
         MetricCursor metric = new MetricCursor();
         for (String name : names) {
-            for (metric.restart(group.metrics(name)); metric.nextMetric(); ) {
+            for (metric.reset(group.metrics(name)); metric.nextMetric(); ) {
                 while (metric.nextLabel()) {
-                    if (isIn(word, metric.bytes(), metric.labelValueStart(), metric.labelValueEnd())) {
+                    if (occursIn(word, metric.bytes(), metric.labelValueStart(), metric.labelValueEnd())) {
                         return true;
                     }
                 }
@@ -69,27 +69,27 @@ final class WordMatcher {
     }
 
     /** Returns whether the word occurs in a UTF-8 byte range. Decodes the bytes only if they are not ASCII. */
-    private static boolean isIn(String word, byte[] bytes, int from, int to) {
+    private static boolean occursIn(String word, byte[] bytes, int from, int to) {
         for (int start = from; start < to; start++) {
             if (bytes[start] < 0) {
-                return isIn(word, new String(bytes, from, to - from, StandardCharsets.UTF_8));
+                return occursIn(word, new String(bytes, from, to - from, StandardCharsets.UTF_8));
             }
-            int same = 0;
-            while (same < word.length() && start + same < to && lower(bytes[start + same]) == word.charAt(same)) {
-                same++;
+            int matched = 0;
+            while (matched < word.length() && start + matched < to && toLowerAscii(bytes[start + matched]) == word.charAt(matched)) {
+                matched++;
             }
-            if (same == word.length()) {
+            if (matched == word.length()) {
                 return true;
             }
         }
         return false;
     }
 
-    private static int lower(byte ascii) {
+    private static int toLowerAscii(byte ascii) {
         return ascii >= 'A' && ascii <= 'Z' ? ascii + ('a' - 'A') : ascii;
     }
 
-    private static boolean isIn(String word, String text) {
+    private static boolean occursIn(String word, String text) {
         return text.toLowerCase(Locale.ROOT).contains(word);
     }
 }

@@ -20,7 +20,7 @@ public final class AccessControl {
     private AccessControl() {}
 
     /** Rejects the request with 403 if a denial message is present. */
-    public static void refuse(Optional<String> denial) {
+    public static void rejectIfDenied(Optional<String> denial) {
         if (denial.isPresent()) {
             throw new RequestException(RefusalReason.FORBIDDEN, denial.get());
         }
@@ -30,17 +30,17 @@ public final class AccessControl {
      * Returns the state view filtered to the groups for which the client has the permission. Rejects the request if the
      * client has the permission for no group.
      */
-    public static StateView permitted(Permissions client, StateView view, Permission permission) {
-        refuse(client.denialForAny(permission));
-        return view.permitted(client, permission);
+    public static StateView filterByPermission(Permissions permissions, StateView view, Permission permission) {
+        rejectIfDenied(permissions.checkForAnyGroup(permission));
+        return view.filterByPermission(permissions, permission);
     }
 
     /** Returns the member reports, keeping only refused pushes to groups that the client may scrape. */
-    public static ClusterView permitted(Permissions client, ClusterView members) {
-        return client.mayAll(Permission.SCRAPE)
+    public static ClusterView filterByPermission(Permissions permissions, ClusterView members) {
+        return permissions.isAllowedForAll(Permission.SCRAPE)
                 ? members
                 : members.withRefusedPushes(push -> push.key()
-                        .filter(key -> client.may(Permission.SCRAPE, key))
+                        .filter(key -> permissions.isAllowed(Permission.SCRAPE, key))
                         .isPresent());
     }
 
@@ -49,19 +49,19 @@ public final class AccessControl {
      * node may lag behind a rules change. Without a quorum, rejects the request as unavailable, so that a load balancer
      * tries another node.
      */
-    public static CompletableFuture<Permissions> current(
-            StateReader reader, Client client, Predicate<Permissions> suffice) {
-        Permissions known = client.permissions(reader.latest());
-        if (suffice.test(known)) {
-            return CompletableFuture.completedFuture(known);
+    public static CompletableFuture<Permissions> resolvePermissions(
+            StateReader reader, Client client, Predicate<Permissions> isSufficient) {
+        Permissions localPermissions = client.permissions(reader.latestView());
+        if (isSufficient.test(localPermissions)) {
+            return CompletableFuture.completedFuture(localPermissions);
         }
-        return reader.linearizable()
+        return reader.readLinearizable()
                 .handleAsync(
                         (view, failure) -> {
                             if (failure == null) {
                                 return client.permissions(view);
                             }
-                            Throwable cause = Futures.cause(failure);
+                            Throwable cause = Futures.unwrap(failure);
                             throw cause instanceof ReadUnavailableException
                                     ? new RequestException(
                                             RefusalReason.UNAVAILABLE,

@@ -6,15 +6,15 @@ import dev.quorumgate.cluster.model.HeapBudgets;
 /**
  * The maximum request body size. A body that is too large to parse is rejected before it uses any memory.
  *
- * @param isOfHeap true if the heap size determines the limit, false if {@code --push.max-body-size} does
+ * @param isLimitedByHeap true if the heap size determines the limit, false if {@code --push.max-body-size} does
  */
-public record BodyLimit(int bytes, boolean isOfHeap) {
-    public static BodyLimit of(int flagBytes, HeapBudgets plan) {
-        return new BodyLimit((int) Math.min(flagBytes, plan.bodyBytesMax()), plan.bodyBytesMax() < flagBytes);
+public record BodyLimit(int bytes, boolean isLimitedByHeap) {
+    public static BodyLimit of(int flagBytes, HeapBudgets budgets) {
+        return new BodyLimit((int) Math.min(flagBytes, budgets.bodyBytesMax()), budgets.bodyBytesMax() < flagBytes);
     }
 
-    public RequestException refusal() {
-        return isOfHeap
+    public RequestException newTooLargeException() {
+        return isLimitedByHeap
                 ? new RequestException(
                         RefusalReason.TOO_LARGE,
                         "the body has more than " + bytes

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
  * @param userNames the basic auth user, or the names in a verified certificate; empty for an anonymous client
  * @param actor the client's name and address, as shown in the audit log
  * @param idempotencyKey identifies retries of this request
- * @param waited supplies how long the request has waited so far
- * @param isGone tests whether the client has closed its connection; thread-safe and non-blocking
+ * @param waitTimes supplies how long the request has waited so far
+ * @param isDisconnected tests whether the client has closed its connection; thread-safe and non-blocking
  * @param executor resumes the request after a wait, because the thread that ends the wait is shared by all clients
  */
 public record Client(
@@ -34,34 +34,34 @@ public record Client(
         Actor actor,
         RequestLine request,
         Optional<UUID> idempotencyKey,
-        Supplier<Waited> waited,
-        BooleanSupplier isGone,
+        Supplier<WaitTimes> waitTimes,
+        BooleanSupplier isDisconnected,
         Executor executor) {
     /**
      * How long a request has waited on this node. Both durations count toward dropping the request if its client
      * disconnects.
      *
-     * @param forTurn the time queued behind other writes to the Raft log
-     * @param forMemory the time spent waiting for body memory, which is unrelated to the log and does not count toward
+     * @param queueWait the time queued behind other writes to the Raft log
+     * @param memoryWait the time spent waiting for body memory, which is unrelated to the log and does not count toward
      *     the log's timeout
      */
-    public record Waited(Duration forTurn, Duration forMemory) {
-        public static final Waited NONE = new Waited(Duration.ZERO, Duration.ZERO);
+    public record WaitTimes(Duration queueWait, Duration memoryWait) {
+        public static final WaitTimes NONE = new WaitTimes(Duration.ZERO, Duration.ZERO);
     }
 
     /** Creates a client with all permissions, for the admin port or the node itself. */
-    public static Client operator(Actor actor) {
-        return operator(actor, RequestLine.NONE, Optional.empty());
+    public static Client forOperator(Actor actor) {
+        return forOperator(actor, RequestLine.NONE, Optional.empty());
     }
 
-    public static Client operator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
+    public static Client forOperator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
         // On a small machine, CompletableFuture starts a thread per task if it is given the common pool directly.
         Executor executor = task -> ForkJoinPool.commonPool().execute(task);
-        return new Client(true, List.of(), actor, request, idempotencyKey, () -> Waited.NONE, () -> false, executor);
+        return new Client(true, List.of(), actor, request, idempotencyKey, () -> WaitTimes.NONE, () -> false, executor);
     }
 
     /** Hashes an idempotency key, so that keys of any length take the same space. Returns empty for an empty key. */
-    public static Optional<UUID> hashOfKey(String key) {
+    public static Optional<UUID> hashIdempotencyKey(String key) {
         if (key.isEmpty()) {
             return Optional.empty();
         }
@@ -78,7 +78,7 @@ public record Client(
      * Wraps a command with the user names and idempotency key that the state machine needs to check permissions and
      * detect retries.
      */
-    public Command signed(Command command) {
+    public Command attachIdentity(Command command) {
         if (!isOperator) {
             return new Command.Request(command, userNames, idempotencyKey);
         }
@@ -88,7 +88,7 @@ public record Client(
     }
 
     /** Returns the client's address as {@code host:port}. */
-    public String source() {
+    public String remoteAddress() {
         return actor.source();
     }
 }

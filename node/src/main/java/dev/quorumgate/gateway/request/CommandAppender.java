@@ -27,20 +27,20 @@ import java.util.function.BooleanSupplier;
  * disconnect therefore counts only if the request has been pending for long, or may have waited in the socket while
  * this process was paused.
  *
- * @param held how long a request may be pending before it counts as delayed
+ * @param delayThreshold how long a request may be pending before it counts as delayed
  */
-public record CommandAppender(CommandLog log, PauseDetector pauses, Duration held) {
+public record CommandAppender(CommandLog log, PauseDetector pauseDetector, Duration delayThreshold) {
     /** The default time after which a pending request counts as delayed. It exceeds a typical client's wait. */
-    public static final Duration HELD = Duration.ofSeconds(1);
+    public static final Duration DELAY_THRESHOLD = Duration.ofSeconds(1);
 
     /** How long after a process pause incoming requests may be older than they appear. */
-    private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
+    private static final Duration POST_PAUSE_WINDOW = Duration.ofSeconds(2);
 
     /** How long to wait for a connection close that is in transit behind the request. */
-    private static final long END_ARRIVES_MILLIS = 100;
+    private static final long CLOSE_WAIT_MILLIS = 100;
 
     public CommandAppender(CommandLog log) {
-        this(log, PauseDetector.ofThisProcess(), HELD);
+        this(log, PauseDetector.ofThisProcess(), DELAY_THRESHOLD);
     }
 
     /**
@@ -51,13 +51,13 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
         CommandAudit audit = new CommandAudit(client.actor(), command, client.executor());
         CompletableFuture<Outcome> steps = MultiEntryCommandRunner.run(
                 command,
-                first -> audit.firstStep(first, appendUnlessAbandoned(client, client.signed(first))),
-                later -> audit.laterStep(later, log.append(client.signed(later))));
-        return audit.allSteps(steps)
+                firstStep -> audit.recordFirstStep(firstStep, appendUnlessAbandoned(client, client.attachIdentity(firstStep))),
+                laterStep -> audit.recordLaterStep(laterStep, log.append(client.attachIdentity(laterStep))));
+        return audit.recordCompletion(steps)
                 .handleAsync(
                         (outcome, failure) -> {
                             if (failure != null) {
-                                throw refusal(client, Futures.cause(failure));
+                                throw toRequestException(client, Futures.unwrap(failure));
                             }
                             if (outcome instanceof Outcome.Rejected rejected
                                     && rejected.cause() == Outcome.Cause.DENIED) {
@@ -69,21 +69,21 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
     }
 
     private CompletableFuture<Outcome> appendUnlessAbandoned(Client client, Command command) {
-        BooleanSupplier isGone = client.isGone();
-        Client.Waited waited = client.waited().get();
-        if (client.isOperator() || !pauses.endedWithin(AFTER_A_PAUSE)) {
-            SuspendAwareInstant begun =
-                    SuspendAwareInstant.now().minus(waited.forTurn().plus(waited.forMemory()));
-            return log.append(command, waited.forTurn(), () -> !begun.isPast(held) || !isGone.getAsBoolean());
+        BooleanSupplier isDisconnected = client.isDisconnected();
+        Client.WaitTimes waitTimes = client.waitTimes().get();
+        if (client.isOperator() || !pauseDetector.wasPausedWithin(POST_PAUSE_WINDOW)) {
+            SuspendAwareInstant receivedAt =
+                    SuspendAwareInstant.now().minus(waitTimes.queueWait().plus(waitTimes.memoryWait()));
+            return log.append(command, waitTimes.queueWait(), () -> !receivedAt.hasElapsed(delayThreshold) || !isDisconnected.getAsBoolean());
         }
-        Executor later =
-                CompletableFuture.delayedExecutor(END_ARRIVES_MILLIS, TimeUnit.MILLISECONDS, client.executor());
-        return CompletableFuture.runAsync(() -> {}, later)
-                .thenCompose(done -> log.append(command, waited.forTurn(), () -> !isGone.getAsBoolean()));
+        Executor delayed =
+                CompletableFuture.delayedExecutor(CLOSE_WAIT_MILLIS, TimeUnit.MILLISECONDS, client.executor());
+        return CompletableFuture.runAsync(() -> {}, delayed)
+                .thenCompose(done -> log.append(command, waitTimes.queueWait(), () -> !isDisconnected.getAsBoolean()));
     }
 
-    private static RequestException refusal(Client client, Throwable cause) {
-        String why = String.valueOf(cause.getMessage());
+    private static RequestException toRequestException(Client client, Throwable cause) {
+        String message = String.valueOf(cause.getMessage());
         if (cause instanceof NotAppendedException) {
             // An earlier attempt with this key, for example by a load balancer, may have been stored.
             String advice = client.idempotencyKey().isPresent()
@@ -91,20 +91,20 @@ public record CommandAppender(CommandLog log, PauseDetector pauses, Duration hel
                     : "not stored, it is safe to send it again: ";
             return new RequestException(
                     cause instanceof CommandAbandonedException ? RefusalReason.ABANDONED : RefusalReason.UNAVAILABLE,
-                    advice + why,
+                    advice + message,
                     cause);
         }
         if (cause instanceof StoreFullException) {
-            return new RequestException(RefusalReason.NO_SPACE, "not stored: " + why, cause);
+            return new RequestException(RefusalReason.NO_SPACE, "not stored: " + message, cause);
         }
         if (cause instanceof OutcomeUnknownException) {
             return new RequestException(
-                    RefusalReason.OUTCOME_UNKNOWN, "may or may not have been stored: " + why, cause);
+                    RefusalReason.OUTCOME_UNKNOWN, "may or may not have been stored: " + message, cause);
         }
         if (cause instanceof CommandTooLargeException) {
             return new RequestException(
                     RefusalReason.TOO_LARGE,
-                    "the push is too large: " + why + "; push less at a time, or raise --push.max-body-size",
+                    "the push is too large: " + message + "; push less at a time, or raise --push.max-body-size",
                     cause);
         }
         throw new IllegalStateException("a write failed unexpectedly", cause);

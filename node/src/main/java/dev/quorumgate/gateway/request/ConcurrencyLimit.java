@@ -12,21 +12,21 @@ import java.util.function.Supplier;
  * Waiting requests occupy no thread. Thread-safe.
  */
 public final class ConcurrencyLimit {
-    private final int atOnce;
+    private final int runningMax;
     private final int waitingMax;
-    private final String requests;
+    private final String requestKind;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
     /**
      * Creates a limit on running and waiting requests.
      *
-     * @param requests a plural noun that describes the requests in error messages
+     * @param requestKind a plural noun that describes the requests in error messages
      */
-    public ConcurrencyLimit(int atOnce, int waitingMax, String requests) {
-        this.atOnce = atOnce;
+    public ConcurrencyLimit(int runningMax, int waitingMax, String requestKind) {
+        this.runningMax = runningMax;
         this.waitingMax = waitingMax;
-        this.requests = requests;
+        this.requestKind = requestKind;
     }
 
     /**
@@ -35,7 +35,7 @@ public final class ConcurrencyLimit {
      */
     public <T> CompletableFuture<T> run(Supplier<T> work, Executor pool) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Runnable turn = () -> {
+        Runnable task = () -> {
             Runnable complete;
             try {
                 T value = work.get();
@@ -43,25 +43,25 @@ public final class ConcurrencyLimit {
             } catch (Throwable failure) { // the request still needs a response
                 complete = () -> result.completeExceptionally(failure);
             }
-            passOn(pool); // first, because completion callbacks may be slow
+            releasePermit(pool); // first, because completion callbacks may be slow
             complete.run();
         };
         synchronized (this) {
-            if (running == atOnce && waiting.size() == waitingMax) {
+            if (running == runningMax && waiting.size() == waitingMax) {
                 return CompletableFuture.failedFuture(new RequestException(
-                        RefusalReason.UNAVAILABLE, "too many other " + requests + " are waiting; try again soon"));
+                        RefusalReason.UNAVAILABLE, "too many other " + requestKind + " are waiting; try again soon"));
             }
-            if (running == atOnce) {
-                waiting.add(turn);
+            if (running == runningMax) {
+                waiting.add(task);
                 return result;
             }
             running++;
         }
-        turn.run();
+        task.run();
         return result;
     }
 
-    private void passOn(Executor pool) {
+    private void releasePermit(Executor pool) {
         Runnable next;
         synchronized (this) {
             next = waiting.poll();

@@ -33,11 +33,11 @@ public enum RefusalReason {
     OUTCOME_UNKNOWN(504, "unknown");
 
     private final int status;
-    private final String label;
+    private final String metricLabel;
 
-    RefusalReason(int status, String label) {
+    RefusalReason(int status, String metricLabel) {
         this.status = status;
-        this.label = label;
+        this.metricLabel = metricLabel;
     }
 
     public static RefusalReason of(Outcome.Cause cause) {
@@ -57,8 +57,8 @@ public enum RefusalReason {
     }
 
     /** Returns the value of the {@code reason} label in the refused pushes metric. */
-    public String label() {
-        return label;
+    public String metricLabel() {
+        return metricLabel;
     }
 
     /** Returns whether retrying the same request may succeed soon. */
@@ -70,7 +70,7 @@ public enum RefusalReason {
      * Returns whether the state machine rejected the push because it conflicts with stored groups or exceeds a limit on
      * them.
      */
-    public boolean isOfCluster() {
+    public boolean isFromStateMachine() {
         return switch (this) {
             case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE -> true;
             default -> false;

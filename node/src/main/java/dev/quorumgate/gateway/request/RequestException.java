@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private static final String GROUP = "group";
+    private static final String GROUP_DETAIL = "group";
 
     private final RefusalReason reason;
     private final String explanation;
@@ -28,25 +28,25 @@ public final class RequestException extends RuntimeException {
     /**
      * Creates a rejection.
      *
-     * @param text the message for the client: the cause, followed by the remedy, without a trailing newline
+     * @param message the message for the client: the cause, followed by the remedy, without a trailing newline
      */
-    public RequestException(RefusalReason reason, String text) {
-        this(reason, text, null);
+    public RequestException(RefusalReason reason, String message) {
+        this(reason, message, null);
     }
 
     /** Creates a rejection caused by a failure to append to the Raft log. */
-    RequestException(RefusalReason reason, String text, @Nullable Throwable cause) {
-        this(reason, text, text, cause, Optional.empty(), Collections.emptySortedMap());
+    RequestException(RefusalReason reason, String message, @Nullable Throwable cause) {
+        this(reason, message, message, cause, Optional.empty(), Collections.emptySortedMap());
     }
 
     private RequestException(
             RefusalReason reason,
-            String text,
+            String message,
             String explanation,
             @Nullable Throwable cause,
             Optional<GroupingKey> key,
             SortedMap<String, Object> details) {
-        super(text, cause, false, false);
+        super(message, cause, false, false);
         this.reason = reason;
         this.explanation = explanation;
         this.key = key;
@@ -55,34 +55,34 @@ public final class RequestException extends RuntimeException {
 
     /** Creates the rejection for an invalid request parameter. */
     public static RequestException of(InvalidParameterException invalid) {
-        return invalid(invalid.parameter(), String.valueOf(invalid.getMessage()));
+        return invalidParameter(invalid.parameter(), String.valueOf(invalid.getMessage()));
     }
 
     /** Creates the rejection for a command that the state machine did not accept. */
     public static RequestException of(Outcome.Rejected rejected) {
         RefusalReason reason = RefusalReason.of(rejected.cause());
         return reason.status() == RefusalReason.INCONSISTENT.status()
-                ? likeThePushgateway(reason, rejected.reason())
+                ? withPushgatewayPrefix(reason, rejected.reason())
                 : new RequestException(reason, rejected.reason());
     }
 
     /** Creates a push rejection whose message starts with the Pushgateway's error prefix. */
-    public static RequestException likeThePushgateway(RefusalReason reason, String explanation) {
+    public static RequestException withPushgatewayPrefix(RefusalReason reason, String explanation) {
         return new RequestException(
                 reason,
-                Outcome.Rejected.WORDS + ": " + explanation,
+                Outcome.Rejected.MESSAGE_PREFIX + ": " + explanation,
                 explanation,
                 null,
                 Optional.empty(),
                 Collections.emptySortedMap());
     }
 
-    public static RequestException invalid(String parameter, String text) {
-        return new RequestException(RefusalReason.MALFORMED, text).with("parameter", parameter);
+    public static RequestException invalidParameter(String parameter, String message) {
+        return new RequestException(RefusalReason.MALFORMED, message).withDetail("parameter", parameter);
     }
 
-    public static RequestException noGroup(GroupingKey key) {
-        return new RequestException(RefusalReason.NOT_FOUND, "there is no group " + key).about(key);
+    public static RequestException groupNotFound(GroupingKey key) {
+        return new RequestException(RefusalReason.NOT_FOUND, "there is no group " + key).withGroup(key);
     }
 
     /** Creates the rejection for a body that exceeds {@code --push.max-body-size}. */
@@ -94,25 +94,25 @@ public final class RequestException extends RuntimeException {
     }
 
     /** Returns a copy with an additional machine-readable detail, which is a string, an integer or a map of strings. */
-    public RequestException with(String name, Object value) {
-        SortedMap<String, Object> more = new TreeMap<>(details);
-        more.put(name, value);
-        return new RequestException(reason, text(), explanation, getCause(), key, more);
+    public RequestException withDetail(String name, Object value) {
+        SortedMap<String, Object> newDetails = new TreeMap<>(details);
+        newDetails.put(name, value);
+        return new RequestException(reason, message(), explanation, getCause(), key, newDetails);
     }
 
     /** Returns a copy that identifies the affected group. */
-    public RequestException about(GroupingKey group) {
-        return new RequestException(reason, text(), explanation, getCause(), Optional.of(group), details)
-                .with(GROUP, group.asMap());
+    public RequestException withGroup(GroupingKey group) {
+        return new RequestException(reason, message(), explanation, getCause(), Optional.of(group), details)
+                .withDetail(GROUP_DETAIL, group.asMap());
     }
 
     /** Returns a copy that identifies the affected group by its grouping labels, which may be invalid. */
-    public RequestException about(Map<String, String> labels) {
-        return RefusedPush.keyOf(labels).map(this::about).orElse(this).with(GROUP, labels);
+    public RequestException withGroup(Map<String, String> labels) {
+        return RefusedPush.toGroupingKey(labels).map(this::withGroup).orElse(this).withDetail(GROUP_DETAIL, labels);
     }
 
     /** Returns the affected group's key, or empty if the request names no valid group. */
-    public Optional<GroupingKey> key() {
+    public Optional<GroupingKey> groupingKey() {
         return key;
     }
 
@@ -124,7 +124,7 @@ public final class RequestException extends RuntimeException {
         return reason.status();
     }
 
-    public String text() {
+    public String message() {
         return String.valueOf(getMessage());
     }
 
@@ -134,7 +134,7 @@ public final class RequestException extends RuntimeException {
     }
 
     /** Returns the Raft log failure that caused the rejection, if any. */
-    public Optional<Exception> logFailure() {
+    public Optional<Exception> replicationFailure() {
         return getCause() instanceof Exception failure ? Optional.of(failure) : Optional.empty();
     }
 

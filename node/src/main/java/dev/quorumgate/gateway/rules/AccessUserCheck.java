@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *     section
  */
 public record AccessUserCheck(List<String> users) {
-    private static final int QUOTED_MAX = 10;
+    private static final int LISTED_NAMES_MAX = 10;
 
     /**
      * A mismatch between the rules' access section and the web configuration of some members.
@@ -27,9 +27,9 @@ public record AccessUserCheck(List<String> users) {
      *     combination results from a misspelled name or a missing web configuration; either condition alone can be
      *     intentional
      */
-    public record Problem(List<String> members, boolean locksOut, String what, String advice) {
-        public String sentence() {
-            return "on " + String.join(", ", members) + ", " + what + "; " + advice;
+    public record Problem(List<String> members, boolean locksOut, String description, String advice) {
+        public String formatMessage() {
+            return "on " + String.join(", ", members) + ", " + description + "; " + advice;
         }
     }
 
@@ -42,15 +42,15 @@ public record AccessUserCheck(List<String> users) {
     }
 
     /** Returns the users that must authenticate: all except {@link Grant#EVERYONE}. */
-    public List<String> named() {
+    public List<String> namedUsers() {
         return users.stream().filter(user -> !user.equals(Grant.EVERYONE)).toList();
     }
 
     /** Returns the mismatches with the access section, at most one per distinct authentication configuration. */
-    public List<Problem> problems(Map<String, AuthenticationConfig> byMember) {
+    public List<Problem> findProblems(Map<String, AuthenticationConfig> authByMember) {
         List<Problem> problems = new ArrayList<>();
-        membersByLogins(byMember)
-                .forEach((logins, members) -> problem(logins, members).ifPresent(problems::add));
+        groupMembersByAuth(authByMember)
+                .forEach((auth, members) -> findProblem(auth, members).ifPresent(problems::add));
         return problems;
     }
 
@@ -58,52 +58,52 @@ public record AccessUserCheck(List<String> users) {
      * Returns whether replacing the users of {@code before} with these users locks clients out. Returns false if the
      * users are unchanged, because the operator has already confirmed any lockout.
      */
-    public boolean locksOutAfter(AccessUserCheck before, Map<String, AuthenticationConfig> byMember) {
-        return !equals(before) && problems(byMember).stream().anyMatch(Problem::locksOut);
+    public boolean introducesLockout(AccessUserCheck before, Map<String, AuthenticationConfig> authByMember) {
+        return !equals(before) && findProblems(authByMember).stream().anyMatch(Problem::locksOut);
     }
 
-    private Optional<Problem> problem(AuthenticationConfig logins, List<String> members) {
-        if (users.isEmpty() || logins.usesCertificateNames()) {
+    private Optional<Problem> findProblem(AuthenticationConfig auth, List<String> members) {
+        if (users.isEmpty() || auth.usesCertificateNames()) {
             return Optional.empty();
         }
-        List<String> unknown =
-                named().stream().filter(user -> !logins.users().contains(user)).toList();
-        List<String> unnamed =
-                logins.users().stream().filter(user -> !users.contains(user)).toList();
+        List<String> unknownUsers =
+                namedUsers().stream().filter(user -> !auth.users().contains(user)).toList();
+        List<String> unlistedUsers =
+                auth.users().stream().filter(user -> !users.contains(user)).toList();
         boolean hasEveryone = users.contains(Grant.EVERYONE);
         String permissions = hasEveryone ? "only the permissions of '*'" : "403 for each request";
-        String withoutEntry = quoted(unnamed) + (unnamed.size() == 1 ? " gets " : " get ") + permissions;
-        if (unknown.isEmpty()) {
-            return unnamed.isEmpty() || hasEveryone
+        String unlistedMessage = quoteNames(unlistedUsers) + (unlistedUsers.size() == 1 ? " gets " : " get ") + permissions;
+        if (unknownUsers.isEmpty()) {
+            return unlistedUsers.isEmpty() || hasEveryone
                     ? Optional.empty()
-                    : Optional.of(new Problem(members, false, withoutEntry, "add an entry to the access section"));
+                    : Optional.of(new Problem(members, false, unlistedMessage, "add an entry to the access section"));
         }
-        String cause = quoted(unknown) + " cannot authenticate, because the web configuration has " + logins.describe();
-        if (logins.users().isEmpty()) {
-            String advice = logins.asksForCertificates()
+        String cause = quoteNames(unknownUsers) + " cannot authenticate, because the web configuration has " + auth.describe();
+        if (auth.users().isEmpty()) {
+            String advice = auth.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"
                     : "start each node with a --web.config.file that has the users of the access section";
             return Optional.of(new Problem(members, true, cause + ", and every client gets " + permissions, advice));
         }
         return Optional.of(new Problem(
                 members,
-                !unnamed.isEmpty(),
-                unnamed.isEmpty() ? cause : cause + ", and " + withoutEntry,
+                !unlistedUsers.isEmpty(),
+                unlistedUsers.isEmpty() ? cause : cause + ", and " + unlistedMessage,
                 "correct the access section, or add the users to basic_auth_users"));
     }
 
     /** Groups the member names by authentication configuration, in name order. */
-    public static Map<AuthenticationConfig, List<String>> membersByLogins(Map<String, AuthenticationConfig> byMember) {
+    public static Map<AuthenticationConfig, List<String>> groupMembersByAuth(Map<String, AuthenticationConfig> authByMember) {
         Map<AuthenticationConfig, List<String>> members = new LinkedHashMap<>();
-        new TreeMap<>(byMember)
-                .forEach((name, logins) -> members.computeIfAbsent(logins, any -> new ArrayList<>())
+        new TreeMap<>(authByMember)
+                .forEach((name, auth) -> members.computeIfAbsent(auth, any -> new ArrayList<>())
                         .add(name));
         return members;
     }
 
     /** Quotes and joins the names, abbreviating a long list with "and N more". */
-    public static String quoted(List<String> names) {
-        return names.stream().limit(QUOTED_MAX).map(name -> '"' + name + '"').collect(Collectors.joining(", "))
-                + (names.size() > QUOTED_MAX ? " and " + (names.size() - QUOTED_MAX) + " more" : "");
+    public static String quoteNames(List<String> names) {
+        return names.stream().limit(LISTED_NAMES_MAX).map(name -> '"' + name + '"').collect(Collectors.joining(", "))
+                + (names.size() > LISTED_NAMES_MAX ? " and " + (names.size() - LISTED_NAMES_MAX) + " more" : "");
     }
 }

@@ -13,12 +13,12 @@ public record AuthenticationConfig(List<String> users, boolean asksForCertificat
         users = users.stream().sorted().toList();
     }
 
-    public static AuthenticationConfig of(DiagnoseReply.Logins message) {
+    public static AuthenticationConfig fromProto(DiagnoseReply.Logins message) {
         return new AuthenticationConfig(
                 message.getUsersList(), message.getAsksForCertificates(), message.getVerifiesCertificates());
     }
 
-    public DiagnoseReply.Logins message() {
+    public DiagnoseReply.Logins toProto() {
         return DiagnoseReply.Logins.newBuilder()
                 .addAllUsers(users)
                 .setAsksForCertificates(asksForCertificates)
@@ -34,7 +34,7 @@ public record AuthenticationConfig(List<String> users, boolean asksForCertificat
     /** Describes the authentication method and users, as a phrase that completes a sentence such as "n1 has …". */
     public String describe() {
         if (!users.isEmpty()) {
-            return "basic auth for " + AccessUserCheck.quoted(users)
+            return "basic auth for " + AccessUserCheck.quoteNames(users)
                     + (verifiesCertificates ? " (so the names in client certificates are ignored)" : "");
         }
         if (verifiesCertificates) {

@@ -43,14 +43,14 @@ public final class EmptyLabelMerger {
 
     private static final Logger logger = LoggerFactory.getLogger(EmptyLabelMerger.class);
 
-    private final Supplier<StateView> latest;
+    private final Supplier<StateView> latestView;
     private final Function<Command, CompletableFuture<Outcome>> append;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
 
     /** The hashes of the series that could not be merged. They are retried after an hour, or when the rules change. */
-    private final Set<Long> refused = new HashSet<>();
+    private final Set<Long> unmergeableSeries = new HashSet<>();
 
-    private long searchedRules;
+    private long searchedRulesVersion;
     private int calls;
     private int refusals;
 
@@ -60,25 +60,25 @@ public final class EmptyLabelMerger {
      * @param append executes a command to completion, even if it needs several log entries
      */
     public EmptyLabelMerger(
-            Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
-        this.latest = latest;
+            Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+        this.latestView = latestView;
         this.append = append;
-        this.leads = leads;
+        this.isLeader = isLeader;
     }
 
     /**
      * Merges totals if a search is due, and blocks until the commands complete. Must be called every
-     * {@link Expirer#PAUSE_MILLIS} ms.
+     * {@link Expirer#INTERVAL_MILLIS} ms.
      */
     public void run() {
-        StateView view = latest.get();
-        if (!view.rules().document().aggregates() || !leads.getAsBoolean()) {
-            searchedRules = 0;
+        StateView view = latestView.get();
+        if (!view.rules().document().hasAggregation() || !isLeader.getAsBoolean()) {
+            searchedRulesVersion = 0;
             return;
         }
-        if (view.rules().version() != searchedRules || calls == CALLS_PER_RETRY) {
-            searchedRules = view.rules().version();
-            refused.clear();
+        if (view.rules().version() != searchedRulesVersion || calls == CALLS_PER_RETRY) {
+            searchedRulesVersion = view.rules().version();
+            unmergeableSeries.clear();
             calls = 0;
         }
         if (calls++ % CALLS_PER_SEARCH == 0) {
@@ -86,7 +86,7 @@ public final class EmptyLabelMerger {
             try {
                 view.byKey().forEachEntry((key, group) -> {
                     if (view.rules().document().aggregationOf(key).isPresent()) {
-                        group.familyNames().forEach(name -> merge(key, group.metrics(name)));
+                        group.familyNames().forEach(name -> mergeFamily(key, group.metrics(name)));
                     }
                 });
             } catch (CompletionException e) {
@@ -95,17 +95,17 @@ public final class EmptyLabelMerger {
         }
     }
 
-    private void merge(GroupingKey key, MetricFamily family) {
-        long ofFamily = Hash64.mix(key.hash64(), Hash64.of(family.name()));
-        List<Long> ids = new ArrayList<>();
+    private void mergeFamily(GroupingKey key, MetricFamily family) {
+        long familyHash = Hash64.mix(key.hash64(), Hash64.of(family.name()));
+        List<Long> seriesHashes = new ArrayList<>();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             if (Aggregation.hasEmptyLabel(metric)) {
-                ids.add(idOf(ofFamily, metric));
+                seriesHashes.add(hashSeries(familyHash, metric));
             }
         }
-        ids.removeIf(refused::contains);
-        if (!ids.isEmpty()) {
-            merge(key, family, ofFamily, ids);
+        seriesHashes.removeIf(unmergeableSeries::contains);
+        if (!seriesHashes.isEmpty()) {
+            mergeSeries(key, family, familyHash, seriesHashes);
         }
     }
 
@@ -113,19 +113,19 @@ public final class EmptyLabelMerger {
      * Merges the given series. Bisects a rejected command to isolate the offending series, so that they do not block
      * the others.
      */
-    private void merge(GroupingKey key, MetricFamily family, long ofFamily, List<Long> ids) {
-        Set<Long> wanted = Set.copyOf(ids);
-        SeriesChangeBuilder chosen = new SeriesChangeBuilder(key);
-        chosen.add(family, metric -> Aggregation.hasEmptyLabel(metric) && wanted.contains(idOf(ofFamily, metric)));
-        Optional<Outcome.Rejected> refusal = Outcome.Rejected.in(
-                append.apply(chosen.command(Command.SeriesAction.MERGE)).join());
+    private void mergeSeries(GroupingKey key, MetricFamily family, long familyHash, List<Long> seriesHashes) {
+        Set<Long> selectedHashes = Set.copyOf(seriesHashes);
+        SeriesChangeBuilder change = new SeriesChangeBuilder(key);
+        change.addMatching(family, metric -> Aggregation.hasEmptyLabel(metric) && selectedHashes.contains(hashSeries(familyHash, metric)));
+        Optional<Outcome.Rejected> refusal = Outcome.Rejected.from(
+                append.apply(change.build(Command.SeriesAction.MERGE)).join());
         if (refusal.isEmpty()) {
             return;
         }
-        if (ids.size() > 1 && ++refusals <= REFUSALS_PER_SEARCH) {
-            merge(key, family, ofFamily, ids.subList(0, ids.size() / 2));
-            merge(key, family, ofFamily, ids.subList(ids.size() / 2, ids.size()));
-        } else if (ids.size() == 1 && refused.add(ids.get(0))) {
+        if (seriesHashes.size() > 1 && ++refusals <= REFUSALS_PER_SEARCH) {
+            mergeSeries(key, family, familyHash, seriesHashes.subList(0, seriesHashes.size() / 2));
+            mergeSeries(key, family, familyHash, seriesHashes.subList(seriesHashes.size() / 2, seriesHashes.size()));
+        } else if (seriesHashes.size() == 1 && unmergeableSeries.add(seriesHashes.get(0))) {
             logger.atWarn()
                     .addKeyValue("group", key)
                     .addKeyValue("err", refusal.get().reason())
@@ -134,7 +134,7 @@ public final class EmptyLabelMerger {
         }
     }
 
-    private static long idOf(long ofFamily, MetricCursor metric) {
-        return Hash64.mix(ofFamily, Hash64.of(Label.format(metric.labels())));
+    private static long hashSeries(long familyHash, MetricCursor metric) {
+        return Hash64.mix(familyHash, Hash64.of(Label.format(metric.labels())));
     }
 }

@@ -13,20 +13,20 @@ import java.util.function.LongPredicate;
 final class ExpiredSeriesFinder {
     private ExpiredSeriesFinder() {}
 
-    static SeriesChangeBuilder of(Group group, ActiveRules rules) {
-        SeriesChangeBuilder due = new SeriesChangeBuilder(group.key());
-        rules.document().seriesExpiryOf(group.key(), SelectorMatcher.DIRECT).ifPresent(after -> {
-            for (GroupFamily family : group.families().all()) {
-                LongPredicate isDue = rules.isDue(family, after);
+    static SeriesChangeBuilder find(Group group, ActiveRules rules) {
+        SeriesChangeBuilder expired = new SeriesChangeBuilder(group.key());
+        rules.document().seriesExpiryOf(group.key(), SelectorMatcher.DIRECT).ifPresent(ttl -> {
+            for (GroupFamily family : group.families().toList()) {
+                LongPredicate isExpired = rules.seriesExpiryPredicate(family, ttl);
                 SeriesTree tree = family.tree();
                 if (tree != null) {
-                    due.add(tree.withTime(isDue).family(family.metadata()), metric -> true);
+                    expired.addMatching(tree.filterByRenewalTime(isExpired).asFamily(family.metadata()), metric -> true);
                 // Alerts need even an old success timestamp.
-                } else if (isDue.test(0) && !RunFamilies.has(family.name())) {
-                    due.addAll(family.family());
+                } else if (isExpired.test(0) && !RunFamilies.isRunFamily(family.name())) {
+                    expired.addFamily(family.family());
                 }
             }
         });
-        return due;
+        return expired;
     }
 }

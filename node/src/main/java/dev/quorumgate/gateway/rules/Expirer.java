@@ -27,19 +27,19 @@ import org.slf4j.LoggerFactory;
  * elapsed. Writes nothing to the Raft log unless a rule sets a TTL. Not thread-safe.
  */
 public final class Expirer {
-    public static final long PAUSE_MILLIS = 500;
+    public static final long INTERVAL_MILLIS = 500;
 
-    private static final int COMMANDS_MAX = 32;
+    private static final int IN_FLIGHT_MAX = 32;
 
     private static final Logger logger = LoggerFactory.getLogger(Expirer.class);
 
-    private final Supplier<StateView> latest;
+    private final Supplier<StateView> latestView;
     private final Function<Command, CompletableFuture<Outcome>> append;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final LongSupplier nanoTime;
 
     /** The monotonic time up to which the expiry clock has been advanced, or empty after expiry was interrupted. */
-    private OptionalLong counted = OptionalLong.empty();
+    private OptionalLong countedUntilNanos = OptionalLong.empty();
 
     /**
      * Creates the task.
@@ -48,51 +48,51 @@ public final class Expirer {
      * @param nanoTime a monotonic clock
      */
     public Expirer(
-            Supplier<StateView> latest,
+            Supplier<StateView> latestView,
             Function<Command, CompletableFuture<Outcome>> append,
-            BooleanSupplier leads,
+            BooleanSupplier isLeader,
             LongSupplier nanoTime) {
-        this.latest = latest;
+        this.latestView = latestView;
         this.append = append;
-        this.leads = leads;
+        this.isLeader = isLeader;
         this.nanoTime = nanoTime;
     }
 
     /**
      * Expires any groups and series that are due, and blocks until the commands complete. Must be called every
-     * {@link #PAUSE_MILLIS} ms.
+     * {@link #INTERVAL_MILLIS} ms.
      */
     public void run() {
-        StateView view = latest.get();
+        StateView view = latestView.get();
         Rules rules = view.rules().document();
         long now = nanoTime.getAsLong();
-        if (rules.shortestExpiry().isEmpty() || !leads.getAsBoolean()) {
-            counted = OptionalLong.empty();
-        } else if (counted.isEmpty()) {
-            counted = OptionalLong.of(now);
-        } else if (now - counted.getAsLong() >= ExpiryClock.stepNanos(rules) / 2) {
+        if (rules.shortestExpiry().isEmpty() || !isLeader.getAsBoolean()) {
+            countedUntilNanos = OptionalLong.empty();
+        } else if (countedUntilNanos.isEmpty()) {
+            countedUntilNanos = OptionalLong.of(now);
+        } else if (now - countedUntilNanos.getAsLong() >= ExpiryClock.maxTickNanos(rules) / 2) {
             try {
-                expire(view, now - counted.getAsLong());
-                counted = OptionalLong.of(now);
+                expire(view, now - countedUntilNanos.getAsLong());
+                countedUntilNanos = OptionalLong.of(now);
             } catch (CompletionException e) {
                 logger.debug("expiry is paused while the cluster accepts no pushes", e);
-                counted = OptionalLong.empty();
+                countedUntilNanos = OptionalLong.empty();
             }
         }
     }
 
     private void expire(StateView view, long elapsedNanos) {
-        ActiveRules later = view.rules().later(elapsedNanos);
-        List<GroupingKey> due = new ArrayList<>();
+        ActiveRules advancedRules = view.rules().advanceClock(elapsedNanos);
+        List<GroupingKey> expiredKeys = new ArrayList<>();
         view.byKey().forEachEntry((key, group) -> {
-            if (later.isDue(group)) {
-                due.add(key);
+            if (advancedRules.isExpiryDue(group)) {
+                expiredKeys.add(key);
             }
         });
-        append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, due))
+        append.apply(new Command.Expire(view.rules().clock().nowNanos(), elapsedNanos, expiredKeys))
                 .join();
-        if (later.document().expiresSeries()) {
-            expireSeries(latest.get());
+        if (advancedRules.document().expiresSeries()) {
+            expireSeries(latestView.get());
         }
     }
 
@@ -101,16 +101,16 @@ public final class Expirer {
      * entries.
      */
     private void expireSeries(StateView view) {
-        Deque<CompletableFuture<Outcome>> underWay = new ArrayDeque<>();
+        Deque<CompletableFuture<Outcome>> inFlight = new ArrayDeque<>();
         view.byKey().forEachEntry((key, group) -> {
-            SeriesChangeBuilder due = ExpiredSeriesFinder.of(group, view.rules());
-            if (due.count() > 0) {
-                underWay.add(append.apply(due.command(Command.SeriesAction.EXPIRE)));
+            SeriesChangeBuilder expired = ExpiredSeriesFinder.find(group, view.rules());
+            if (expired.seriesCount() > 0) {
+                inFlight.add(append.apply(expired.build(Command.SeriesAction.EXPIRE)));
             }
-            if (underWay.size() > COMMANDS_MAX) {
-                underWay.remove().join();
+            if (inFlight.size() > IN_FLIGHT_MAX) {
+                inFlight.remove().join();
             }
         });
-        underWay.forEach(CompletableFuture::join);
+        inFlight.forEach(CompletableFuture::join);
     }
 }

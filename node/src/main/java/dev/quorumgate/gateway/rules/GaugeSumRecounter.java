@@ -26,24 +26,24 @@ import org.slf4j.LoggerFactory;
  * process. Not thread-safe.
  */
 public record GaugeSumRecounter(
-        Supplier<StateView> latest, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier leads) {
-    public static final long PAUSE_MILLIS = 10_000;
+        Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+    public static final long INTERVAL_MILLIS = 10_000;
 
     private static final Logger logger = LoggerFactory.getLogger(GaugeSumRecounter.class);
 
     /**
      * Recomputes the outdated gauge sums, and blocks until the commands complete. Must be called every
-     * {@link #PAUSE_MILLIS} ms.
+     * {@link #INTERVAL_MILLIS} ms.
      */
     public void run(Instant now) {
-        StateView view = latest.get();
-        if (view.format() < LogFormat.CHECKS || !view.rules().document().sumsGauges() || !leads.getAsBoolean()) {
+        StateView view = latestView.get();
+        if (view.logFormat() < LogFormat.CHECKS || !view.rules().document().sumsGauges() || !isLeader.getAsBoolean()) {
             return;
         }
         try {
             view.byKey().forEachEntry((key, group) -> {
                 if (group.hasExports()) {
-                    view.rules().document().aggregationOf(key).ifPresent(rule -> recount(view, group, rule, now));
+                    view.rules().document().aggregationOf(key).ifPresent(rule -> recountGroup(view, group, rule, now));
                 }
             });
         } catch (CompletionException e) {
@@ -51,19 +51,19 @@ public record GaugeSumRecounter(
         }
     }
 
-    private void recount(StateView view, Group group, Aggregation aggregation, Instant now) {
+    private void recountGroup(StateView view, Group group, Aggregation aggregation, Instant now) {
         ExportedGauges gauges = new ExportedGauges(view.history().senders());
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         SeriesChangeBuilder outdated = new SeriesChangeBuilder(group.key());
-        for (GroupFamily held : group.families().all()) {
-            MetricFamily family = held.family();
-            if (Increments.modeOf(family, aggregation, steps -> {}).isSum()
-                    && !gauges.isAdded(group.key(), family.name())) {
-                outdated.add(family, series -> gauges.needsRecount(family.name(), series, nowNanos));
+        for (GroupFamily stored : group.families().toList()) {
+            MetricFamily family = stored.family();
+            if (Increments.gaugeModeOf(family, aggregation, workUnits -> {}).isSum()
+                    && !gauges.isTotalOfDeltas(group.key(), family.name())) {
+                outdated.addMatching(family, series -> gauges.hasStaleContribution(family.name(), series, nowNanos));
             }
         }
-        if (outdated.count() > 0) {
-            append.apply(outdated.command(Command.SeriesAction.RECOUNT)).join();
+        if (outdated.seriesCount() > 0) {
+            append.apply(outdated.build(Command.SeriesAction.RECOUNT)).join();
         }
     }
 }

@@ -22,7 +22,7 @@ public final class JobSettingsParser {
     private static final int RUN_LABELS_MAX = 10;
 
     /** Parameter names that users know from other tools, each with the correct name to suggest. */
-    private static final List<Map.Entry<String, String>> LOOK_ALIKES = List.of(
+    private static final List<Map.Entry<String, String>> NAME_SUGGESTIONS = List.of(
             Map.entry("tz", "timezone"),
             Map.entry("time_zone", "timezone"),
             Map.entry("cron", "schedule"),
@@ -46,31 +46,31 @@ public final class JobSettingsParser {
      * @throws IllegalArgumentException if a setting is invalid; the message describes the first error
      */
     public static JobSettings parse(Map<String, List<String>> parameters) {
-        for (Map.Entry<String, String> each : LOOK_ALIKES) {
-            if (parameters.containsKey(each.getKey())) {
-                throw new IllegalArgumentException("write " + each.getValue() + " instead of " + each.getKey());
+        for (Map.Entry<String, String> suggestion : NAME_SUGGESTIONS) {
+            if (parameters.containsKey(suggestion.getKey())) {
+                throw new IllegalArgumentException("write " + suggestion.getValue() + " instead of " + suggestion.getKey());
             }
         }
         JobSettingsParser parser = new JobSettingsParser(parameters);
-        boolean withdraws = parser.text("schedule").equals(NONE)
-                || parser.text("expected_every").equals(NONE);
+        boolean clearsSchedule = parser.readParameter("schedule").equals(NONE)
+                || parser.readParameter("expected_every").equals(NONE);
         return new JobSettings(
-                withdraws,
-                withdraws ? Optional.empty() : parser.timing(),
-                parser.duration("grace", NONE),
-                parser.duration("max_duration", NONE),
-                parser.value(
+                clearsSchedule,
+                clearsSchedule ? Optional.empty() : parser.parseSchedule(),
+                parser.parseDuration("grace", NONE),
+                parser.parseDuration("max_duration", NONE),
+                parser.parseParameter(
                         "fail_after",
-                        text -> text.equals(NONE) ? Optional.of(0) : RuleValueParser.failures(text),
-                        RuleValueParser.FAILURES),
-                parser.value(
+                        text -> text.equals(NONE) ? Optional.of(0) : RuleValueParser.parseFailureCount(text),
+                        RuleValueParser.EXPECTED_FAILURE_COUNT),
+                parser.parseParameter(
                         "run_labels",
-                        JobSettingsParser::runLabels,
+                        JobSettingsParser::parseRunLabels,
                         "up to " + RUN_LABELS_MAX
                                 + " grouping labels other than job, such as instance,build, an empty value if no label changes, or none for automatic grouping"));
     }
 
-    private static Optional<List<String>> runLabels(String text) {
+    private static Optional<List<String>> parseRunLabels(String text) {
         if (text.isEmpty() || text.equals(NONE)) {
             return Optional.of(text.isEmpty() ? List.of() : JobSettings.DEFAULT_RUN_LABELS);
         }
@@ -79,49 +79,49 @@ public final class JobSettingsParser {
                 .distinct()
                 .sorted()
                 .toList();
-        return names.stream().allMatch(name -> RuleValueParser.runLabel(name).isPresent())
+        return names.stream().allMatch(name -> RuleValueParser.parseRunLabel(name).isPresent())
                 ? Optional.of(names)
                 : Optional.empty();
     }
 
-    private Optional<ScheduleSpec> timing() {
-        Optional<String> zone = value("timezone", RuleValueParser::zoneNamed, RuleValueParser.ZONES);
-        Optional<ScheduleSpec> every = duration("expected_every", "never").map(ScheduleSpec::every);
+    private Optional<ScheduleSpec> parseSchedule() {
+        Optional<String> zone = parseParameter("timezone", RuleValueParser::findZoneId, RuleValueParser.EXPECTED_ZONE);
+        Optional<ScheduleSpec> intervalSpec = parseDuration("expected_every", "never").map(ScheduleSpec::ofInterval);
         if (!parameters.containsKey("schedule")) {
             if (zone.isPresent()) {
                 throw new IllegalArgumentException("timezone needs schedule in the same ping");
             }
-            return every;
+            return intervalSpec;
         }
-        if (every.isPresent() || text("schedule").length() > SCHEDULE_LENGTH_MAX) {
+        if (intervalSpec.isPresent() || readParameter("schedule").length() > SCHEDULE_LENGTH_MAX) {
             throw new IllegalArgumentException("a ping takes either a schedule of up to " + SCHEDULE_LENGTH_MAX
                     + " characters, or expected_every");
         }
         try {
-            return Optional.of(ScheduleSpec.by(Cron.parse(text("schedule")).toString(), zone.orElse("UTC")));
+            return Optional.of(ScheduleSpec.ofCron(Cron.parse(readParameter("schedule")).toString(), zone.orElse("UTC")));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("schedule: " + e.getMessage(), e);
         }
     }
 
-    private Optional<Duration> duration(String name, String zero) {
-        return value(
+    private Optional<Duration> parseDuration(String name, String zeroKeyword) {
+        return parseParameter(
                 name,
-                text -> text.equals(zero)
+                text -> text.equals(zeroKeyword)
                         ? Optional.of(Duration.ZERO)
-                        : RuleValueParser.duration(text).filter(time -> !time.isZero()),
-                RuleValueParser.DURATIONS + ", or " + zero);
+                        : RuleValueParser.parseDuration(text).filter(time -> !time.isZero()),
+                RuleValueParser.EXPECTED_DURATION + ", or " + zeroKeyword);
     }
 
-    private <T> Optional<T> value(String name, Function<String, Optional<T>> reader, String expected) {
+    private <T> Optional<T> parseParameter(String name, Function<String, Optional<T>> parser, String expected) {
         return !parameters.containsKey(name)
                 ? Optional.empty()
-                : Optional.of(reader.apply(text(name))
+                : Optional.of(parser.apply(readParameter(name))
                         .orElseThrow(() -> new IllegalArgumentException(name + ": expected " + expected + "; got "
-                                + GoQuote.quote(Utf16.cut(text(name), 50)))));
+                                + GoQuote.quote(Utf16.truncate(readParameter(name), 50)))));
     }
 
-    private String text(String name) {
+    private String readParameter(String name) {
         return String.join(";", parameters.getOrDefault(name, List.of())).strip();
     }
 }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public enum RuleKey {
     EXPIRY(Rule::expiry),
     SERIES_EXPIRY(Rule::seriesExpiry),
-    TIMING(Rule::timing),
+    TIMING(Rule::schedule),
     GRACE(Rule::grace),
     EACH_GROUP(Rule::eachGroup),
     FAILED_WHEN(Rule::failedWhen),
@@ -39,21 +39,21 @@ public enum RuleKey {
     RUN_LABELS(Rule::runLabels);
 
     @SuppressWarnings("ImmutableEnumChecker") // the accessor is stateless
-    private final Function<Rule, Optional<?>> setting;
+    private final Function<Rule, Optional<?>> accessor;
 
-    RuleKey(Function<Rule, Optional<?>> setting) {
-        this.setting = setting;
+    RuleKey(Function<Rule, Optional<?>> accessor) {
+        this.accessor = accessor;
     }
 
-    boolean isIn(Rule rule) {
-        return setting.apply(rule).isPresent();
+    boolean isSetIn(Rule rule) {
+        return accessor.apply(rule).isPresent();
     }
 
     /** Formats a rule's limits and the settings that pass the filter, as {@code key: value} lines. */
-    public static List<String> describe(Rule rule, Predicate<RuleKey> isWanted) {
+    public static List<String> describe(Rule rule, Predicate<RuleKey> filter) {
         List<String> lines = new ArrayList<>();
         Stream.of(values())
-                .filter(key -> key.isIn(rule) && isWanted.test(key))
+                .filter(key -> key.isSetIn(rule) && filter.test(key))
                 .forEach(key -> lines.addAll(key.describe(rule)));
         if (rule.limits().groups() != StoreLimits.NONE) {
             lines.add("max_groups: " + rule.limits().groups());
@@ -67,9 +67,9 @@ public enum RuleKey {
     /** Formats the settings that a job sent with its pings, as {@code key: value} lines. */
     public static List<String> describe(JobSettings settings) {
         List<String> lines = new ArrayList<>(
-                settings.timing().map(timing -> describe(timing)).orElse(List.of()));
-        settings.grace().ifPresent(time -> lines.add("grace: " + Quantities.shortText(time)));
-        settings.maxDuration().ifPresent(time -> lines.add("max_duration: " + Quantities.shortText(time)));
+                settings.schedule().map(schedule -> describe(schedule)).orElse(List.of()));
+        settings.grace().ifPresent(time -> lines.add("grace: " + Quantities.formatShortDuration(time)));
+        settings.maxDuration().ifPresent(time -> lines.add("max_duration: " + Quantities.formatShortDuration(time)));
         settings.failAfter().ifPresent(count -> lines.add("fail_after: " + count));
         settings.runLabels().ifPresent(names -> lines.add("run_labels: " + names));
         return lines;
@@ -79,7 +79,7 @@ public enum RuleKey {
      * Returns the YAML key under which the rule defines this setting, such as {@code schedule} or
      * {@code expected_every}.
      */
-    String nameIn(Rule rule) {
+    String yamlKeyIn(Rule rule) {
         return describe(rule).get(0).split(":", 2)[0];
     }
 
@@ -87,9 +87,9 @@ public enum RuleKey {
         return switch (this) {
             case EXPIRY -> describe(rule.expiry().orElseThrow());
             case SERIES_EXPIRY ->
-                List.of("expire_series_after: " + orNever(rule.seriesExpiry().orElseThrow()));
-            case TIMING -> describe(rule.timing().orElseThrow());
-            case GRACE -> List.of("grace: " + Quantities.shortText(rule.grace().orElseThrow()));
+                List.of("expire_series_after: " + formatDurationOrNever(rule.seriesExpiry().orElseThrow()));
+            case TIMING -> describe(rule.schedule().orElseThrow());
+            case GRACE -> List.of("grace: " + Quantities.formatShortDuration(rule.grace().orElseThrow()));
             case EACH_GROUP -> List.of("each_group: " + rule.eachGroup().orElseThrow());
             case FAILED_WHEN ->
                 List.of("failed_when: "
@@ -100,7 +100,7 @@ public enum RuleKey {
                 List.of("resource_labels: " + rule.resourceLabels().orElseThrow());
             case MAX_DURATION ->
                 List.of("max_duration: "
-                        + Quantities.shortText(rule.maxDuration().orElseThrow()));
+                        + Quantities.formatShortDuration(rule.maxDuration().orElseThrow()));
             case FAIL_AFTER -> List.of("fail_after: " + rule.failAfter().orElseThrow());
             case LAST_SUCCESS -> List.of("last_success: " + rule.lastSuccess().orElseThrow());
             case LABELS -> List.of("labels: " + Label.format(rule.labels().orElseThrow()));
@@ -111,20 +111,20 @@ public enum RuleKey {
     }
 
     private static List<String> describe(Rule.Expiry expiry) {
-        String after = "expire_after: " + orNever(expiry.after());
-        return expiry.after().isZero()
-                ? List.of(after)
-                : List.of(after, "keep_push_time: " + Quantities.shortText(expiry.keepPushTime()));
+        String expireAfterLine = "expire_after: " + formatDurationOrNever(expiry.ttl());
+        return expiry.ttl().isZero()
+                ? List.of(expireAfterLine)
+                : List.of(expireAfterLine, "keep_push_time: " + Quantities.formatShortDuration(expiry.keepPushTime()));
     }
 
-    private static List<String> describe(ScheduleSpec timing) {
-        return timing.hasCron()
-                ? List.of("schedule: " + timing.cron(), "timezone: " + timing.zone())
-                : List.of("expected_every: " + orNever(timing.interval()));
+    private static List<String> describe(ScheduleSpec schedule) {
+        return schedule.hasCron()
+                ? List.of("schedule: " + schedule.cron(), "timezone: " + schedule.zone())
+                : List.of("expected_every: " + formatDurationOrNever(schedule.interval()));
     }
 
     private static List<String> describe(Aggregation aggregation) {
-        List<String> lines = new ArrayList<>(List.of("aggregate: " + aggregation.isOn()));
+        List<String> lines = new ArrayList<>(List.of("aggregate: " + aggregation.isEnabled()));
         if (!aggregation.gauges().isEmpty()) {
             lines.add(aggregation.gauges().entrySet().stream()
                     .map(gauge ->
@@ -137,7 +137,7 @@ public enum RuleKey {
         return lines;
     }
 
-    private static String orNever(Duration duration) {
-        return duration.isZero() ? "never" : Quantities.shortText(duration);
+    private static String formatDurationOrNever(Duration duration) {
+        return duration.isZero() ? "never" : Quantities.formatShortDuration(duration);
     }
 }

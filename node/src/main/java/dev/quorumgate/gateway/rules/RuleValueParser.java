@@ -27,28 +27,28 @@ import java.util.stream.Stream;
  */
 final class RuleValueParser {
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
-    static final String FAILURES = "a number from 1 to 10";
-    static final String ZONES = "the name of a time zone, such as Europe/Berlin, America/New_York or UTC";
-    static final String DURATIONS = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
+    static final String EXPECTED_FAILURE_COUNT = "a number from 1 to 10";
+    static final String EXPECTED_ZONE = "the name of a time zone, such as Europe/Berlin, America/New_York or UTC";
+    static final String EXPECTED_DURATION = "a duration from 1s to 3650d, such as 90s, 15m, 1h30m or 7d";
 
     private static final Pattern CONDITION = Pattern.compile(
             "(?U)\\s*([^\\s=!<>{}()\\[\\],\"'+*/]{1,200})\\s*(\\{.{0,500}}|)\\s*(==|!=|<=|>=|<|>)\\s*([-+]?(?:[0-9]{1,30}\\.?[0-9]{0,30}|\\.[0-9]{1,30})(?:[eE][-+]?[0-9]{1,2})?)\\s*");
 
-    static final String RUN_LABEL = "the name of a grouping label other than job, such as instance";
+    static final String EXPECTED_RUN_LABEL = "the name of a grouping label other than job, such as instance";
 
     private static final Pattern RUN_LABEL_NAME = Pattern.compile("(?!job$|__)[\\p{L}\\p{N}_.:/-]{1,100}");
 
     private RuleValueParser() {}
 
-    static Optional<String> runLabel(String name) {
+    static Optional<String> parseRunLabel(String name) {
         return Optional.of(name).filter(RUN_LABEL_NAME.asMatchPredicate());
     }
 
-    static Optional<GroupSelector> selector(YamlMapping.Text text) {
+    static Optional<GroupSelector> parseSelector(YamlMapping.Scalar text) {
         try {
-            return Optional.of(SelectorParser.selector(List.of(text.value())));
+            return Optional.of(SelectorParser.parseGroupSelector(List.of(text.value())));
         } catch (InvalidParameterException e) {
-            text.refuse(String.valueOf(e.getMessage()));
+            text.reject(String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }
@@ -57,35 +57,35 @@ final class RuleValueParser {
      * Parses a positive duration, or {@code never} as zero. A literal zero is rejected, because it could also mean
      * "immediately".
      */
-    static Optional<Duration> durationOrNever(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<Duration> parseDurationOrNever(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> value.equals("never")
                         ? Optional.of(Duration.ZERO)
-                        : duration(value).filter(time -> !time.isZero()),
-                DURATIONS + ", or never");
+                        : parseDuration(value).filter(time -> !time.isZero()),
+                EXPECTED_DURATION + ", or never");
     }
 
-    static Optional<Duration> interval(YamlMapping.Text text) {
-        return text.parsed(value -> duration(value).filter(time -> !time.isZero()), DURATIONS);
+    static Optional<Duration> parsePositiveDuration(YamlMapping.Scalar text) {
+        return text.parse(value -> parseDuration(value).filter(time -> !time.isZero()), EXPECTED_DURATION);
     }
 
-    static Optional<Duration> durationOrZero(YamlMapping.Text text) {
-        return text.parsed(RuleValueParser::duration, DURATIONS + ", or 0s");
+    static Optional<Duration> parseDurationOrZero(YamlMapping.Scalar text) {
+        return text.parse(RuleValueParser::parseDuration, EXPECTED_DURATION + ", or 0s");
     }
 
-    static Optional<Duration> duration(String text) {
-        return Quantities.duration(text)
+    static Optional<Duration> parseDuration(String text) {
+        return Quantities.parseDuration(text)
                 .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
     }
 
-    static Optional<String> cron(List<YamlMapping.Text> lines) {
-        YamlMapping.Text text = lines.get(0);
+    static Optional<String> parseCron(List<YamlMapping.Scalar> lines) {
+        YamlMapping.Scalar text = lines.get(0);
         try {
             return Optional.of(
-                    Cron.parse(lines.stream().map(YamlMapping.Text::value).collect(Collectors.joining(";")))
+                    Cron.parse(lines.stream().map(YamlMapping.Scalar::value).collect(Collectors.joining(";")))
                             .toString());
         } catch (IllegalArgumentException e) {
-            text.refuse(String.valueOf(e.getMessage()));
+            text.reject(String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }
@@ -94,70 +94,70 @@ final class RuleValueParser {
      * Parses a time zone name. UTC offsets are rejected, because daylight saving time makes them wrong for half of the
      * year in many places.
      */
-    static Optional<String> zone(YamlMapping.Text text) {
-        return text.parsed(RuleValueParser::zoneNamed, ZONES);
+    static Optional<String> parseZone(YamlMapping.Scalar text) {
+        return text.parse(RuleValueParser::findZoneId, EXPECTED_ZONE);
     }
 
-    static Optional<String> zoneNamed(String name) {
+    static Optional<String> findZoneId(String name) {
         return ZoneRulesProvider.getAvailableZoneIds().stream()
                 .filter(name.strip()::equalsIgnoreCase)
                 .findAny();
     }
 
-    static Optional<Integer> failures(String text) {
+    static Optional<Integer> parseFailureCount(String text) {
         return Optional.of(text).filter(digits -> digits.matches("[1-9]|10")).map(Integer::valueOf);
     }
 
-    static Optional<String> metric(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<String> parseMetricName(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> Optional.of(value).filter(name -> name.matches("[^\\s=!<>{}(),]{1,200}")),
                 "the name of a gauge, such as etl_last_success_timestamp_seconds");
     }
 
-    static Optional<Label> alertLabel(String name, YamlMapping.Text text) {
-        if (!AlertLabels.isFree(name)) {
-            text.refuse("this name is not allowed for an alert label; use letters, digits and _, and none of "
-                    + AlertLabels.TAKEN);
+    static Optional<Label> parseAlertLabel(String name, YamlMapping.Scalar text) {
+        if (!AlertLabels.isAllowedName(name)) {
+            text.reject("this name is not allowed for an alert label; use letters, digits and _, and none of "
+                    + AlertLabels.RESERVED_NAMES);
             return Optional.empty();
         }
-        return text.parsed(
+        return text.parse(
                 value -> Optional.of(new Label(name, value)).filter(any -> value.length() <= AlertLabels.LENGTH_MAX),
                 "at most " + AlertLabels.LENGTH_MAX + " characters");
     }
 
-    static Optional<FailureCondition> condition(YamlMapping.Text text) {
+    static Optional<FailureCondition> parseCondition(YamlMapping.Scalar text) {
         String expected = text.value().contains("time()")
                 ? "a comparison without functions; name a gauge with the time of the last success in the key last_success"
                 : "the name of a metric with or without matchers, one of == != < <= > >=, and a plain number, as in 'backup_success == 0'; write several as a list";
-        Optional<Matcher> parts =
-                text.parsed(value -> Optional.of(CONDITION.matcher(value)).filter(Matcher::matches), expected);
+        Optional<Matcher> match =
+                text.parse(value -> Optional.of(CONDITION.matcher(value)).filter(Matcher::matches), expected);
         try {
-            return parts.isEmpty() ? Optional.empty() : Optional.of(condition(parts.get()));
+            return match.isEmpty() ? Optional.empty() : Optional.of(buildCondition(match.get()));
         } catch (InvalidParameterException e) {
-            text.refuse(String.valueOf(e.getMessage()));
+            text.reject(String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }
 
-    private static FailureCondition condition(Matcher parts) throws InvalidParameterException {
+    private static FailureCondition buildCondition(Matcher match) throws InvalidParameterException {
         FailureCondition.Comparison comparison = Stream.of(FailureCondition.Comparison.values())
-                .filter(each -> each.symbol().equals(parts.group(3)))
+                .filter(each -> each.symbol().equals(match.group(3)))
                 .findAny()
                 .orElseThrow();
         return new FailureCondition(
-                parts.group(1),
-                parts.group(2).isEmpty() ? GroupSelector.ALL : SelectorParser.selector(List.of(parts.group(2))),
+                match.group(1),
+                match.group(2).isEmpty() ? GroupSelector.ALL : SelectorParser.parseGroupSelector(List.of(match.group(2))),
                 comparison,
-                Double.parseDouble(parts.group(4)),
-                String.join(" ", parts.group(1) + parts.group(2), parts.group(3), parts.group(4)));
+                Double.parseDouble(match.group(4)),
+                String.join(" ", match.group(1) + match.group(2), match.group(3), match.group(4)));
     }
 
     /** Parses an OTLP resource attribute name or the corresponding label name, and returns the label name. */
-    static Optional<String> resourceLabel(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<String> parseResourceLabel(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> Optional.of(value)
                         .filter(key -> key.matches("[^\\s,*]{1,200}"))
-                        .map(OtlpNames::resourceLabel)
+                        .map(OtlpNames::toResourceLabelName)
                         .filter(name -> !name.equals(GroupingKey.JOB) && !name.startsWith("__")),
                 "one resource attribute other than job, such as deployment.environment.name; write several as a list");
     }
@@ -166,36 +166,36 @@ final class RuleValueParser {
      * Parses a label name in {@code drop_labels}. Comma-separated lists and patterns are rejected, because they would
      * be treated as one name that never matches.
      */
-    static Optional<String> droppedLabel(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<String> parseDroppedLabel(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> Optional.of(value)
                         .filter(name -> name.matches("[^\\s,*|]+") && !name.matches("job|le|quantile|__.*")),
                 "the name of one label, other than job, le and quantile; write several as [a, b]; patterns are not supported");
     }
 
-    static Optional<String> metricPattern(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<String> parseMetricPattern(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> Optional.of(value).filter(name -> name.matches("[\\w:*]{1,200}")),
                 "the name of a metric as a scrape shows it, such as seen_total or wait_seconds, or a pattern such as 'system_*'; write several as a list");
     }
 
-    static Optional<Long> count(YamlMapping.Text text) {
-        return text.parsed(
+    static Optional<Long> parseCount(YamlMapping.Scalar text) {
+        return text.parse(
                 value -> Optional.of(value.replace("_", ""))
                         .filter(digits -> digits.matches("\\d{1,15}"))
                         .map(Long::valueOf),
                 "a whole number such as 500");
     }
 
-    static <E extends Enum<E>> Optional<E> choice(YamlMapping.Text text, Class<E> type) {
-        return text.parsed(
+    static <E extends Enum<E>> Optional<E> parseEnum(YamlMapping.Scalar text, Class<E> type) {
+        return text.parse(
                 value -> Optional.of(value)
-                        .filter(words(type)::contains)
+                        .filter(lowerCaseEnumNames(type)::contains)
                         .map(word -> Enum.valueOf(type, word.toUpperCase(Locale.ROOT))),
-                "one of " + words(type));
+                "one of " + lowerCaseEnumNames(type));
     }
 
-    static List<String> words(Class<? extends Enum<?>> type) {
+    static List<String> lowerCaseEnumNames(Class<? extends Enum<?>> type) {
         return Stream.of(type.getEnumConstants())
                 .map(each -> each.name().toLowerCase(Locale.ROOT))
                 .toList();

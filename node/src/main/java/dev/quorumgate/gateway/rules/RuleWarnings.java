@@ -22,41 +22,41 @@ public final class RuleWarnings {
     /**
      * Returns a warning for each likely error in the new rules.
      *
-     * @param logins each member's authentication configuration, by member name
+     * @param authByMember each member's authentication configuration, by member name
      */
-    public static List<String> of(Rules before, Rules next, Map<String, AuthenticationConfig> logins) {
+    public static List<String> find(Rules oldRules, Rules newRules, Map<String, AuthenticationConfig> authByMember) {
         List<String> warnings = new ArrayList<>();
-        if (next.access().isEmpty() && !before.access().isEmpty()) {
+        if (newRules.access().isEmpty() && !oldRules.access().isEmpty()) {
             warnings.add("the file has no access section any more, so every client has all permissions");
         }
-        if (!next.access().isEmpty() && next.access().stream().noneMatch(grant -> grant.gives(Permission.SCRAPE))) {
+        if (!newRules.access().isEmpty() && newRules.access().stream().noneMatch(grant -> grant.allows(Permission.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");
         }
-        checkUsers(AccessUserCheck.of(before), AccessUserCheck.of(next), logins, warnings);
-        next.selectors()
+        checkUsers(AccessUserCheck.of(oldRules), AccessUserCheck.of(newRules), authByMember, warnings);
+        newRules.selectors()
                 .flatMap(selector -> selector.matchers().stream())
                 .distinct()
                 .forEach(matcher -> checkMatcher(matcher, warnings));
-        for (int i = 0; i < next.list().size(); i++) {
+        for (int i = 0; i < newRules.list().size(); i++) {
             for (RuleKey key : RuleKey.values()) {
-                checkOrder(next.list(), i, key, warnings);
+                warnIfShadowed(newRules.list(), i, key, warnings);
             }
         }
         return warnings;
     }
 
     private static void checkUsers(
-            AccessUserCheck before,
-            AccessUserCheck next,
-            Map<String, AuthenticationConfig> logins,
+            AccessUserCheck oldUsers,
+            AccessUserCheck newUsers,
+            Map<String, AuthenticationConfig> authByMember,
             List<String> warnings) {
-        next.problems(logins).forEach(problem -> warnings.add(problem.sentence()));
-        List<String> added = next.named().stream()
-                .filter(user -> !before.users().contains(user))
+        newUsers.findProblems(authByMember).forEach(problem -> warnings.add(problem.formatMessage()));
+        List<String> addedUsers = newUsers.namedUsers().stream()
+                .filter(user -> !oldUsers.users().contains(user))
                 .toList();
-        if (!added.isEmpty() && logins.values().stream().anyMatch(AuthenticationConfig::usesCertificateNames)) {
+        if (!addedUsers.isEmpty() && authByMember.values().stream().anyMatch(AuthenticationConfig::usesCertificateNames)) {
             warnings.add("the nodes do not know which client certificates exist; check the spelling of "
-                    + AccessUserCheck.quoted(added) + " against their common names and alternative names");
+                    + AccessUserCheck.quoteNames(addedUsers) + " against their common names and alternative names");
         }
     }
 
@@ -70,20 +70,20 @@ public final class RuleWarnings {
     }
 
     /** Returns whether the matcher accepts every group that the selector matches. Detects only simple cases. */
-    private static boolean follows(LabelMatcher matcher, GroupSelector selector) {
+    private static boolean isImpliedBy(LabelMatcher matcher, GroupSelector selector) {
         boolean isAnyJob =
                 matcher.name().equals(GroupingKey.JOB) && matcher.toString().matches("job(!=\"\"|=~\"\\.[*+]\")");
         return isAnyJob
                 || selector.matchers().stream()
                         .anyMatch(other -> other.equals(matcher)
                                 || (other.name().equals(matcher.name())
-                                        && valuesOf(other)
+                                        && extractLiteralValues(other)
                                                 .filter(values ->
                                                         values.stream().allMatch(matcher::matches))
                                                 .isPresent()));
     }
 
-    private static Optional<List<String>> valuesOf(LabelMatcher matcher) {
+    private static Optional<List<String>> extractLiteralValues(LabelMatcher matcher) {
         return switch (matcher.operator()) {
             case EQUAL -> Optional.of(List.of(matcher.value()));
             case MATCHES ->
@@ -93,14 +93,14 @@ public final class RuleWarnings {
         };
     }
 
-    private static void checkOrder(List<Rule> rules, int position, RuleKey key, List<String> warnings) {
+    private static void warnIfShadowed(List<Rule> rules, int position, RuleKey key, List<String> warnings) {
         Rule rule = rules.get(position);
-        IntStream.range(0, key.isIn(rule) ? position : 0)
-                .filter(i -> key.isIn(rules.get(i))
+        IntStream.range(0, key.isSetIn(rule) ? position : 0)
+                .filter(i -> key.isSetIn(rules.get(i))
                         && rules.get(i).selector().matchers().stream()
-                                .allMatch(matcher -> follows(matcher, rule.selector())))
+                                .allMatch(matcher -> isImpliedBy(matcher, rule.selector())))
                 .findFirst()
-                .ifPresent(i -> warnings.add(key.nameIn(rule) + " of rule " + (position + 1)
+                .ifPresent(i -> warnings.add(key.yamlKeyIn(rule) + " of rule " + (position + 1)
                         + " never applies, because rule " + (i + 1) + " matches first; put exceptions first"));
     }
 }

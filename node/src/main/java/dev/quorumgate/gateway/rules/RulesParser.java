@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;
-    private static final int PROGRAM_SIZE_MAX = 5000;
+    private static final int REGEX_PROGRAM_SIZE_MAX = 5000;
     private static final int LIST_LENGTH_MAX = 20;
     private static final int ERRORS_MAX = 50;
 
@@ -97,11 +97,11 @@ public final class RulesParser {
         if (Utf8Length.of(text) > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
         }
-        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
+        ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
         Optional<Rules> rules =
-                YamlFile.root(text, SourcePosition.UNNAMED, RULES, problems).map(root -> document(text, root));
-        if (!problems.isEmpty()) {
-            throw new InvalidRulesException(problems.all().stream()
+                YamlFile.parseRoot(text, SourcePosition.UNNAMED, RULES, errors).map(root -> parseDocument(text, root));
+        if (!errors.isEmpty()) {
+            throw new InvalidRulesException(errors.errors().stream()
                     .distinct()
                     .limit(ERRORS_MAX)
                     .map(line -> line.replace("\n", "\\n"))
@@ -116,184 +116,184 @@ public final class RulesParser {
      * that a newer version has accepted.
      */
     public static boolean hasAccessSection(String text) {
-        return YamlFile.root(text, SourcePosition.UNNAMED, RULES, new ValidationErrors<>())
+        return YamlFile.parseRoot(text, SourcePosition.UNNAMED, RULES, new ValidationErrors<>())
                 .filter(root -> root.hasList(ACCESS))
                 .isPresent();
     }
 
-    private static Rules document(String text, YamlMapping root) {
-        root.allowOnly(List.of(RULES, ACCESS));
+    private static Rules parseDocument(String text, YamlMapping root) {
+        root.validateKeys(List.of(RULES, ACCESS));
         Rules rules =
-                new Rules(text, entries(root, RULES, RulesParser::rule), entries(root, ACCESS, RulesParser::grant));
-        if (root.hasList(ACCESS) && root.sections(ACCESS).isEmpty()) {
-            root.refuse(ACCESS, "expected at least one user; remove the section to allow everything");
+                new Rules(text, parseEntries(root, RULES, RulesParser::parseRule), parseEntries(root, ACCESS, RulesParser::parseGrant));
+        if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
+            root.reject(ACCESS, "expected at least one user; remove the section to allow everything");
         }
-        if (rules.programSize() > PROGRAM_SIZE_MAX) {
-            root.refuse(RULES, "the regular expressions are too large in total; use fewer or simpler ones");
+        if (rules.programSize() > REGEX_PROGRAM_SIZE_MAX) {
+            root.reject(RULES, "the regular expressions are too large in total; use fewer or simpler ones");
         }
         return rules;
     }
 
-    private static <T> List<T> entries(YamlMapping root, String key, Function<YamlMapping, T> reader) {
-        List<YamlMapping> entries = root.sections(key);
+    private static <T> List<T> parseEntries(YamlMapping root, String key, Function<YamlMapping, T> parser) {
+        List<YamlMapping> entries = root.readMappings(key);
         if (entries.size() > ENTRIES_MAX) {
-            root.refuse(
+            root.reject(
                     key,
                     "expected at most " + ENTRIES_MAX + " entries, got " + entries.size()
                             + (key.equals(RULES) ? "; jobs can also send their schedules in their pings" : ""));
             return List.of();
         }
-        return entries.stream().map(reader).toList();
+        return entries.stream().map(parser).toList();
     }
 
-    private static Rule rule(YamlMapping entry) {
-        if (entry.allowOnly(RULE_KEYS)) {
-            if (!entry.has(MATCH)) {
-                entry.refuse(MATCH, "this key is required; '{}' matches all groups");
-            } else if (RULE_KEYS.stream().filter(entry::has).count() == 1) {
-                entry.refuse(MATCH, "the rule sets nothing; add one of " + RULE_KEYS.subList(1, RULE_KEYS.size()));
+    private static Rule parseRule(YamlMapping entry) {
+        if (entry.validateKeys(RULE_KEYS)) {
+            if (!entry.hasKey(MATCH)) {
+                entry.reject(MATCH, "this key is required; '{}' matches all groups");
+            } else if (RULE_KEYS.stream().filter(entry::hasKey).count() == 1) {
+                entry.reject(MATCH, "the rule sets nothing; add one of " + RULE_KEYS.subList(1, RULE_KEYS.size()));
             }
         }
         return new Rule(
-                selector(entry),
-                expiry(entry),
-                entry.text(EXPIRE_SERIES_AFTER).flatMap(RuleValueParser::durationOrNever),
-                timing(entry),
-                entry.text(GRACE).flatMap(RuleValueParser::interval),
-                entry.has(EACH_GROUP) ? Optional.of(entry.bool(EACH_GROUP, false)) : Optional.empty(),
-                list(entry, FAILED_WHEN, "comparisons", RuleValueParser::condition),
-                new StoreLimits(limit(entry, MAX_GROUPS), limit(entry, MAX_SERIES)),
-                aggregation(entry),
-                resourceLabels(entry),
-                list(entry, LEVELS, "metrics", RuleValueParser::metricPattern),
-                entry.text(MAX_DURATION).flatMap(RuleValueParser::interval),
-                entry.text(FAIL_AFTER)
-                        .flatMap(text -> text.parsed(RuleValueParser::failures, RuleValueParser.FAILURES)),
-                entry.text(LAST_SUCCESS).flatMap(RuleValueParser::metric),
-                labels(entry),
-                list(
+                parseSelector(entry),
+                parseExpiry(entry),
+                entry.readScalar(EXPIRE_SERIES_AFTER).flatMap(RuleValueParser::parseDurationOrNever),
+                parseSchedule(entry),
+                entry.readScalar(GRACE).flatMap(RuleValueParser::parsePositiveDuration),
+                entry.hasKey(EACH_GROUP) ? Optional.of(entry.readBoolean(EACH_GROUP, false)) : Optional.empty(),
+                parseList(entry, FAILED_WHEN, "comparisons", RuleValueParser::parseCondition),
+                new StoreLimits(parseLimit(entry, MAX_GROUPS), parseLimit(entry, MAX_SERIES)),
+                parseAggregation(entry),
+                parseResourceLabels(entry),
+                parseList(entry, LEVELS, "metrics", RuleValueParser::parseMetricPattern),
+                entry.readScalar(MAX_DURATION).flatMap(RuleValueParser::parsePositiveDuration),
+                entry.readScalar(FAIL_AFTER)
+                        .flatMap(text -> text.parse(RuleValueParser::parseFailureCount, RuleValueParser.EXPECTED_FAILURE_COUNT)),
+                entry.readScalar(LAST_SUCCESS).flatMap(RuleValueParser::parseMetricName),
+                parseAlertLabels(entry),
+                parseList(
                                 entry,
                                 RUN_LABELS,
                                 "labels",
-                                text -> text.parsed(RuleValueParser::runLabel, RuleValueParser.RUN_LABEL))
+                                text -> text.parse(RuleValueParser::parseRunLabel, RuleValueParser.EXPECTED_RUN_LABEL))
                         .map(names -> names.stream().distinct().sorted().toList()));
     }
 
-    private static GroupSelector selector(YamlMapping entry) {
+    private static GroupSelector parseSelector(YamlMapping entry) {
         if (entry.hasMapping(MATCH)) {
-            entry.refuse(MATCH, "put the matchers in single quotes: '{job=\"backup\"}'");
+            entry.reject(MATCH, "put the matchers in single quotes: '{job=\"backup\"}'");
             return GroupSelector.ALL;
         }
-        return entry.text(MATCH).flatMap(RuleValueParser::selector).orElse(GroupSelector.ALL);
+        return entry.readScalar(MATCH).flatMap(RuleValueParser::parseSelector).orElse(GroupSelector.ALL);
     }
 
-    private static Optional<Rule.Expiry> expiry(YamlMapping entry) {
-        if (entry.has(KEEP_PUSH_TIME) && !entry.has(EXPIRE_AFTER)) {
-            entry.refuse(KEEP_PUSH_TIME, "this key needs expire_after in the same rule");
+    private static Optional<Rule.Expiry> parseExpiry(YamlMapping entry) {
+        if (entry.hasKey(KEEP_PUSH_TIME) && !entry.hasKey(EXPIRE_AFTER)) {
+            entry.reject(KEEP_PUSH_TIME, "this key needs expire_after in the same rule");
         }
-        Optional<Duration> kept = entry.text(KEEP_PUSH_TIME).flatMap(RuleValueParser::durationOrZero);
-        return entry.text(EXPIRE_AFTER)
-                .flatMap(RuleValueParser::durationOrNever)
-                .map(after -> new Rule.Expiry(
-                        after, kept.orElse(Collections.max(List.of(after, KEEP_PUSH_TIME_DEFAULT_MIN)))));
+        Optional<Duration> keepPushTime = entry.readScalar(KEEP_PUSH_TIME).flatMap(RuleValueParser::parseDurationOrZero);
+        return entry.readScalar(EXPIRE_AFTER)
+                .flatMap(RuleValueParser::parseDurationOrNever)
+                .map(ttl -> new Rule.Expiry(
+                        ttl, keepPushTime.orElse(Collections.max(List.of(ttl, KEEP_PUSH_TIME_DEFAULT_MIN)))));
     }
 
-    private static Optional<ScheduleSpec> timing(YamlMapping entry) {
-        if (entry.has(SCHEDULE) && entry.has(EXPECTED_EVERY)) {
-            entry.refuse(SCHEDULE, "a rule takes either schedule or expected_every");
+    private static Optional<ScheduleSpec> parseSchedule(YamlMapping entry) {
+        if (entry.hasKey(SCHEDULE) && entry.hasKey(EXPECTED_EVERY)) {
+            entry.reject(SCHEDULE, "a rule takes either schedule or expected_every");
         }
-        if (entry.has(TIMEZONE) && !entry.has(SCHEDULE)) {
-            entry.refuse(TIMEZONE, "this key needs schedule in the same rule");
+        if (entry.hasKey(TIMEZONE) && !entry.hasKey(SCHEDULE)) {
+            entry.reject(TIMEZONE, "this key needs schedule in the same rule");
         }
-        if (entry.hasList(SCHEDULE) && entry.list(SCHEDULE).isEmpty()) {
-            entry.refuse(SCHEDULE, "expected at least one line");
+        if (entry.hasList(SCHEDULE) && entry.readScalarList(SCHEDULE).isEmpty()) {
+            entry.reject(SCHEDULE, "expected at least one line");
         }
-        String zone = entry.text(TIMEZONE).flatMap(RuleValueParser::zone).orElse("UTC");
-        return Optional.of(oneOrMore(entry, SCHEDULE))
+        String zone = entry.readScalar(TIMEZONE).flatMap(RuleValueParser::parseZone).orElse("UTC");
+        return Optional.of(readScalarOrList(entry, SCHEDULE))
                 .filter(lines -> !lines.isEmpty())
-                .flatMap(RuleValueParser::cron)
-                .map(cron -> ScheduleSpec.by(cron, zone))
-                .or(() -> entry.text(EXPECTED_EVERY)
-                        .flatMap(RuleValueParser::durationOrNever)
-                        .map(ScheduleSpec::every));
+                .flatMap(RuleValueParser::parseCron)
+                .map(cron -> ScheduleSpec.ofCron(cron, zone))
+                .or(() -> entry.readScalar(EXPECTED_EVERY)
+                        .flatMap(RuleValueParser::parseDurationOrNever)
+                        .map(ScheduleSpec::ofInterval));
     }
 
-    private static <T> Optional<List<T>> list(
-            YamlMapping entry, String key, String items, Function<YamlMapping.Text, Optional<T>> reader) {
-        List<YamlMapping.Text> texts = oneOrMore(entry, key);
-        if (texts.size() > LIST_LENGTH_MAX) {
-            entry.refuse(key, "expected at most " + LIST_LENGTH_MAX + " " + items + ", got " + texts.size());
+    private static <T> Optional<List<T>> parseList(
+            YamlMapping entry, String key, String itemNoun, Function<YamlMapping.Scalar, Optional<T>> parser) {
+        List<YamlMapping.Scalar> values = readScalarOrList(entry, key);
+        if (values.size() > LIST_LENGTH_MAX) {
+            entry.reject(key, "expected at most " + LIST_LENGTH_MAX + " " + itemNoun + ", got " + values.size());
         }
-        return Optional.of(texts.stream()
-                        .flatMap(text -> reader.apply(text).stream())
+        return Optional.of(values.stream()
+                        .flatMap(text -> parser.apply(text).stream())
                         .toList())
-                .filter(any -> entry.has(key));
+                .filter(any -> entry.hasKey(key));
     }
 
-    private static Optional<List<Label>> labels(YamlMapping entry) {
-        return entry.section(LABELS).map(section -> {
+    private static Optional<List<Label>> parseAlertLabels(YamlMapping entry) {
+        return entry.readMapping(LABELS).map(section -> {
             List<Label> labels = new ArrayList<>();
-            new TreeMap<>(section.texts())
+            new TreeMap<>(section.readScalarMap())
                     .forEach((name, text) ->
-                            RuleValueParser.alertLabel(name, text).ifPresent(labels::add));
+                            RuleValueParser.parseAlertLabel(name, text).ifPresent(labels::add));
             if (labels.size() > LIST_LENGTH_MAX) {
-                entry.refuse(LABELS, "expected at most " + LIST_LENGTH_MAX + " labels, got " + labels.size());
+                entry.reject(LABELS, "expected at most " + LIST_LENGTH_MAX + " labels, got " + labels.size());
             }
             return List.copyOf(labels);
         });
     }
 
-    private static long limit(YamlMapping entry, String key) {
-        return entry.text(key).flatMap(RuleValueParser::count).orElse(StoreLimits.NONE);
+    private static long parseLimit(YamlMapping entry, String key) {
+        return entry.readScalar(key).flatMap(RuleValueParser::parseCount).orElse(StoreLimits.NONE);
     }
 
-    private static Optional<Aggregation> aggregation(YamlMapping entry) {
-        boolean isOn = entry.bool(AGGREGATE, false);
+    private static Optional<Aggregation> parseAggregation(YamlMapping entry) {
+        boolean isEnabled = entry.readBoolean(AGGREGATE, false);
         for (String key : List.of(GAUGES, DROP_LABELS)) {
-            if (entry.has(key) && !isOn) {
-                entry.refuse(key, "this key needs 'aggregate: true' in the same rule");
+            if (entry.hasKey(key) && !isEnabled) {
+                entry.reject(key, "this key needs 'aggregate: true' in the same rule");
             }
         }
-        Map<String, YamlMapping.Text> written = entry.hasMapping(GAUGES)
-                ? entry.section(GAUGES).orElseThrow().texts()
-                : entry.text(GAUGES)
+        Map<String, YamlMapping.Scalar> rawModes = entry.hasMapping(GAUGES)
+                ? entry.readMapping(GAUGES).orElseThrow().readScalarMap()
+                : entry.readScalar(GAUGES)
                         .map(mode -> Map.of(Aggregation.OTHER_GAUGES, mode))
                         .orElse(Map.of());
         Map<String, GaugeMode> gauges = new TreeMap<>();
-        written.forEach((name, text) ->
-                RuleValueParser.choice(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
-        Set<String> dropped = oneOrMore(entry, DROP_LABELS).stream()
-                .flatMap(text -> RuleValueParser.droppedLabel(text).stream())
+        rawModes.forEach((name, text) ->
+                RuleValueParser.parseEnum(text, GaugeMode.class).ifPresent(mode -> gauges.put(name, mode)));
+        Set<String> droppedLabels = readScalarOrList(entry, DROP_LABELS).stream()
+                .flatMap(text -> RuleValueParser.parseDroppedLabel(text).stream())
                 .collect(Collectors.toSet());
-        return entry.has(AGGREGATE) ? Optional.of(new Aggregation(isOn, gauges, dropped)) : Optional.empty();
+        return entry.hasKey(AGGREGATE) ? Optional.of(new Aggregation(isEnabled, gauges, droppedLabels)) : Optional.empty();
     }
 
-    private static Optional<List<String>> resourceLabels(YamlMapping entry) {
-        return list(entry, RESOURCE_LABELS, "attributes", RuleValueParser::resourceLabel)
+    private static Optional<List<String>> parseResourceLabels(YamlMapping entry) {
+        return parseList(entry, RESOURCE_LABELS, "attributes", RuleValueParser::parseResourceLabel)
                 .map(names -> names.stream().distinct().sorted().toList());
     }
 
-    private static List<YamlMapping.Text> oneOrMore(YamlMapping entry, String key) {
-        return entry.hasList(key) ? entry.list(key) : entry.text(key).stream().toList();
+    private static List<YamlMapping.Scalar> readScalarOrList(YamlMapping entry, String key) {
+        return entry.hasList(key) ? entry.readScalarList(key) : entry.readScalar(key).stream().toList();
     }
 
-    private static Grant grant(YamlMapping entry) {
-        List<YamlMapping.Text> permissions = oneOrMore(entry, MAY);
-        if (entry.has(MATCH) && RULE_KEYS.stream().filter(entry::has).count() > 1 && !entry.has(USER)) {
-            entry.refuse(MATCH, "this rule is under 'access:'; move it to the 'rules:' list");
-        } else if (entry.allowOnly(List.of(USER, MATCH, MAY))) {
-            if (!entry.has(USER)) {
-                entry.refuse(USER, "this key is required; '*' stands for all clients");
+    private static Grant parseGrant(YamlMapping entry) {
+        List<YamlMapping.Scalar> permissions = readScalarOrList(entry, MAY);
+        if (entry.hasKey(MATCH) && RULE_KEYS.stream().filter(entry::hasKey).count() > 1 && !entry.hasKey(USER)) {
+            entry.reject(MATCH, "this rule is under 'access:'; move it to the 'rules:' list");
+        } else if (entry.validateKeys(List.of(USER, MATCH, MAY))) {
+            if (!entry.hasKey(USER)) {
+                entry.reject(USER, "this key is required; '*' stands for all clients");
             }
             if (permissions.isEmpty()) {
-                entry.refuse(MAY, "expected at least one of " + RuleValueParser.words(Permission.class));
+                entry.reject(MAY, "expected at least one of " + RuleValueParser.lowerCaseEnumNames(Permission.class));
             }
         }
         return new Grant(
-                entry.text(USER).map(YamlMapping.Text::value).orElse(""),
-                selector(entry),
+                entry.readScalar(USER).map(YamlMapping.Scalar::value).orElse(""),
+                parseSelector(entry),
                 permissions.stream()
-                        .flatMap(text -> RuleValueParser.choice(text, Permission.class).stream())
+                        .flatMap(text -> RuleValueParser.parseEnum(text, Permission.class).stream())
                         .distinct()
                         .toList());
     }

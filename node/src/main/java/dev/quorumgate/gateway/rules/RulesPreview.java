@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * @param rules the group and series counts of each rule, in document order
  * @param affected the sorted keys of the affected groups, by effect
  */
-public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> affected) {
+public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>> affected) {
     /** An effect that new rules would have on a stored group. */
     public enum Effect {
         EXPIRES,
@@ -53,7 +53,7 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
     }
 
     /** The number of groups and series that a rule matches, excluding expired groups. */
-    public record Match(Rule rule, long groups, long series) {
+    public record RuleUsage(Rule rule, long groups, long series) {
         boolean isAtLimit() {
             return groups >= rule.limits().groups() || series >= rule.limits().series();
         }
@@ -65,91 +65,91 @@ public record RulesPreview(List<Match> rules, Map<Effect, List<GroupingKey>> aff
      * @throws SelectorTooExpensiveException if matching the document's patterns against the stored groups takes too
      *     long
      */
-    public static RulesPreview of(StateView view, Rules next, Instant now) throws SelectorTooExpensiveException {
-        List<Match> matches = new ArrayList<>();
-        Set<GroupingKey> atLimit = new HashSet<>();
-        for (Rule rule : next.list()) {
-            List<Group> groups = matching(view, rule.selector());
-            Match match = new Match(
+    public static RulesPreview of(StateView view, Rules newRules, Instant now) throws SelectorTooExpensiveException {
+        List<RuleUsage> usages = new ArrayList<>();
+        Set<GroupingKey> keysAtLimit = new HashSet<>();
+        for (Rule rule : newRules.list()) {
+            List<Group> groups = findUnexpiredGroups(view, rule.selector());
+            RuleUsage usage = new RuleUsage(
                     rule,
                     groups.size(),
                     groups.stream()
                             .mapToLong(group -> GroupSize.of(group).series())
                             .sum());
-            matches.add(match);
-            if (match.isAtLimit()) {
-                groups.forEach(group -> atLimit.add(group.key()));
+            usages.add(usage);
+            if (usage.isAtLimit()) {
+                groups.forEach(group -> keysAtLimit.add(group.key()));
             }
         }
-        Set<GroupingKey> pushable = pushable(view, next);
-        ActiveRules after = view.rules()
-                .replacedBy(
-                        next,
+        Set<GroupingKey> pushableKeys = findPushableKeys(view, newRules);
+        ActiveRules activeRules = view.rules()
+                .withDocument(
+                        newRules,
                         Math.max(
                                 ChronoUnit.NANOS.between(Instant.EPOCH, now),
                                 view.position().timeNanos()),
                         true);
-        Rules before = view.rules().document();
-        List<Group> all = SearchQuery.ALL.groups(view);
+        Rules oldRules = view.rules().document();
+        List<Group> allGroups = SearchQuery.ALL.findGroups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
-                case EXPIRES, LOSES_PUSH_TIME -> after::isDue;
+                case EXPIRES, LOSES_PUSH_TIME -> activeRules::isExpiryDue;
                 case LOSES_SERIES ->
-                    group -> ExpiredSeriesFinder.of(group, after).count() > 0;
+                    group -> ExpiredSeriesFinder.find(group, activeRules).seriesCount() > 0;
                 case DENIED ->
-                    group -> next.tooLong(group.key()).isPresent()
-                            || !(next.access().isEmpty() || pushable.contains(group.key()));
-                case AT_LIMIT -> group -> atLimit.contains(group.key());
-                case STARTS_ADDING -> group -> addsUp(next, group) && !addsUp(before, group);
-                case STOPS_ADDING -> group -> losesTotals(group, before, next);
+                    group -> newRules.checkKeyLength(group.key()).isPresent()
+                            || !(newRules.access().isEmpty() || pushableKeys.contains(group.key()));
+                case AT_LIMIT -> group -> keysAtLimit.contains(group.key());
+                case STARTS_ADDING -> group -> isAggregated(newRules, group) && !isAggregated(oldRules, group);
+                case STOPS_ADDING -> group -> wouldLoseTotals(group, oldRules, newRules);
             };
             affected.put(
                     effect,
-                    all.stream()
+                    allGroups.stream()
                             .filter(group -> group.isExpired() == (effect == Effect.LOSES_PUSH_TIME))
                             .filter(applies)
                             .map(Group::key)
                             .toList());
         }
-        return new RulesPreview(matches, affected);
+        return new RulesPreview(usages, affected);
     }
 
-    private static Set<GroupingKey> pushable(StateView view, Rules rules) throws SelectorTooExpensiveException {
+    private static Set<GroupingKey> findPushableKeys(StateView view, Rules rules) throws SelectorTooExpensiveException {
         Set<GroupingKey> keys = new HashSet<>();
         for (Grant grant : rules.access()) {
-            List<Group> groups = matching(view, grant.selector()); // for every grant, to reject slow patterns
-            if (grant.gives(Permission.PUSH)) {
+            List<Group> groups = findUnexpiredGroups(view, grant.selector()); // for every grant, to reject slow patterns
+            if (grant.allows(Permission.PUSH)) {
                 groups.forEach(group -> keys.add(group.key()));
             }
         }
         return keys;
     }
 
-    private static boolean addsUp(Rules rules, Group group) {
+    private static boolean isAggregated(Rules rules, Group group) {
         return rules.aggregationOf(group.key()).isPresent();
     }
 
-    private static boolean losesTotals(Group group, Rules before, Rules next) {
-        Optional<Aggregation> current = before.aggregationOf(group.key());
-        Optional<Aggregation> changed = next.aggregationOf(group.key());
-        if (current.isEmpty() || current.equals(changed)) {
+    private static boolean wouldLoseTotals(Group group, Rules oldRules, Rules newRules) {
+        Optional<Aggregation> oldAggregation = oldRules.aggregationOf(group.key());
+        Optional<Aggregation> newAggregation = newRules.aggregationOf(group.key());
+        if (oldAggregation.isEmpty() || oldAggregation.equals(newAggregation)) {
             return false;
         }
-        if (changed.isEmpty()) {
+        if (newAggregation.isEmpty()) {
             return true;
         }
-        for (GroupFamily stored : group.families().all()) {
+        for (GroupFamily stored : group.families().toList()) {
             MetricFamily family = stored.family();
-            if (Increment.isSummed(family, current.get()) && !Increment.isSummed(family, changed.get())) {
+            if (Increment.isSummed(family, oldAggregation.get()) && !Increment.isSummed(family, newAggregation.get())) {
                 return true;
             }
         }
         return false;
     }
 
-    private static List<Group> matching(StateView view, GroupSelector selector) throws SelectorTooExpensiveException {
-        return Selection.forCommand(selector).from(view.byKey()).stream()
+    private static List<Group> findUnexpiredGroups(StateView view, GroupSelector selector) throws SelectorTooExpensiveException {
+        return Selection.forCommand(selector).selectFrom(view.byKey()).stream()
                 .filter(group -> !group.isExpired())
                 .toList();
     }

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -31,7 +31,7 @@ public final class SharedScheduleCheck {
      */
     private static final int PINGS_MIN = 4;
 
-    private record Sharing(int position, String job) {}
+    private record RuleAndJob(int ruleIndex, String job) {}
 
     private SharedScheduleCheck() {}
 
@@ -39,30 +39,30 @@ public final class SharedScheduleCheck {
      * Returns a warning for each rule whose schedule several checks share. Skips groups with an explicit
      * {@code each_group} or {@code run_labels} setting, because any sharing is then intentional.
      */
-    public static List<String> of(Rules next, StateView view) {
-        List<Optional<Duration>> intervals = next.list().stream()
-                .map(rule -> rule.timing().flatMap(Schedule::of).map(Schedule::interval))
+    public static List<String> findWarnings(Rules newRules, StateView view) {
+        List<Optional<Duration>> intervals = newRules.list().stream()
+                .map(rule -> rule.schedule().flatMap(Schedule::of).map(Schedule::interval))
                 .toList();
-        Map<Sharing, GroupingKey> firstGroups = new HashMap<>();
-        Set<GroupingKey> addresses = new HashSet<>();
+        Map<RuleAndJob, GroupingKey> firstGroups = new HashMap<>();
+        Set<GroupingKey> seenCheckKeys = new HashSet<>();
         Map<Integer, String> warnings = new TreeMap<>();
         BiConsumer<GroupingKey, Group> visitor = (key, group) -> {
-            int position = next.positionOf(key, Rule::timing);
-            if (position >= 0
-                    && !warnings.containsKey(position)
-                    && isShared(key, next)
+            int ruleIndex = newRules.findRuleIndex(key, Rule::schedule);
+            if (ruleIndex >= 0
+                    && !warnings.containsKey(ruleIndex)
+                    && sharesScheduleByDefault(key, newRules)
                     && intervals
-                            .get(position)
-                            .filter(interval -> isLasting(group, interval, addresses))
+                            .get(ruleIndex)
+                            .filter(interval -> isRecurring(group, interval, seenCheckKeys))
                             .isPresent()) {
-                GroupingKey first = firstGroups.computeIfAbsent(new Sharing(position, key.job()), any -> key);
-                if (!KeyPatterns.address(first).equals(KeyPatterns.address(key))) {
-                    warnings.put(position, warning(position + 1, first, key));
+                GroupingKey firstKey = firstGroups.computeIfAbsent(new RuleAndJob(ruleIndex, key.job()), any -> key);
+                if (!KeyPatterns.toCheckKey(firstKey).equals(KeyPatterns.toCheckKey(key))) {
+                    warnings.put(ruleIndex, formatWarning(ruleIndex + 1, firstKey, key));
                 }
             }
         };
         view.byKey().forEachEntry(visitor);
-        view.history().gone().byKey().forEachEntry((key, group) -> {
+        view.history().tombstones().byKey().forEachEntry((key, group) -> {
             if (group.isExpired()) {
                 visitor.accept(key, group);
             }
@@ -70,48 +70,48 @@ public final class SharedScheduleCheck {
         return List.copyOf(warnings.values());
     }
 
-    private static boolean isShared(GroupingKey key, Rules rules) {
-        return rules.first(key, Rule::eachGroup, SelectorMatcher.DIRECT).isEmpty()
-                && rules.first(key, Rule::runLabels, SelectorMatcher.DIRECT).isEmpty();
+    private static boolean sharesScheduleByDefault(GroupingKey key, Rules rules) {
+        return rules.findSetting(key, Rule::eachGroup, SelectorMatcher.DIRECT).isEmpty()
+                && rules.findSetting(key, Rule::runLabels, SelectorMatcher.DIRECT).isEmpty();
     }
 
     /**
      * Returns whether the group belongs to a check that has run repeatedly, and has not set {@code run_labels} in a
      * ping.
      *
-     * @param addresses the wildcard check keys of the groups visited so far; updated by this method
+     * @param seenCheckKeys the wildcard check keys of the groups visited so far; updated by this method
      */
-    private static boolean isLasting(Group group, Duration interval, Set<GroupingKey> addresses) {
-        GroupingKey address = KeyPatterns.address(group.key());
-        boolean hasRepeated = group.runs().pings().ended().size() >= PINGS_MIN
-                || group.pace().lastNanos() - group.pace().firstNanos() >= interval.toNanos() / 2;
+    private static boolean isRecurring(Group group, Duration interval, Set<GroupingKey> seenCheckKeys) {
+        GroupingKey checkKey = KeyPatterns.toCheckKey(group.key());
+        boolean hasRepeated = group.runs().pings().finishedRuns().size() >= PINGS_MIN
+                || group.runIntervals().lastNanos() - group.runIntervals().firstNanos() >= interval.toNanos() / 2;
         return group.runs().settings().runLabels().isEmpty()
-                && (hasRepeated || (!address.equals(group.key()) && !addresses.add(address)));
+                && (hasRepeated || (!checkKey.equals(group.key()) && !seenCheckKeys.add(checkKey)));
     }
 
-    private static Stream<String> generatedLabels(GroupingKey key) {
-        List<Label> address = KeyPatterns.address(key).labels();
-        return key.labels().stream().filter(label -> !address.contains(label)).map(Label::name);
+    private static Stream<String> findGeneratedLabels(GroupingKey key) {
+        List<Label> checkLabels = KeyPatterns.toCheckKey(key).labels();
+        return key.labels().stream().filter(label -> !checkLabels.contains(label)).map(Label::name);
     }
 
-    private static String warning(int rule, GroupingKey one, GroupingKey other) {
-        List<String> generated = Stream.concat(generatedLabels(one), generatedLabels(other))
+    private static String formatWarning(int ruleNumber, GroupingKey firstKey, GroupingKey secondKey) {
+        List<String> generatedLabels = Stream.concat(findGeneratedLabels(firstKey), findGeneratedLabels(secondKey))
                 .distinct()
                 .toList();
-        String setting = KeyPatterns.without(one, generated).equals(KeyPatterns.without(other, generated))
+        String advice = KeyPatterns.withoutLabels(firstKey, generatedLabels).equals(KeyPatterns.withoutLabels(secondKey, generatedLabels))
                 ? "give each a rule of its own"
-                : "add run_labels: " + generated;
-        List<String> varying = Stream.concat(one.labels().stream(), other.labels().stream())
-                .filter(label -> generated.contains(label.name())
-                        || !one.labels().contains(label)
-                        || !other.labels().contains(label))
+                : "add run_labels: " + generatedLabels;
+        List<String> varyingLabels = Stream.concat(firstKey.labels().stream(), secondKey.labels().stream())
+                .filter(label -> generatedLabels.contains(label.name())
+                        || !firstKey.labels().contains(label)
+                        || !secondKey.labels().contains(label))
                 .map(Label::name)
                 .distinct()
                 .toList();
-        return "several checks share the schedule of rule " + rule + ", such as "
-                + Label.format(KeyPatterns.address(one).labels()) + " and "
-                + Label.format(KeyPatterns.address(other).labels())
-                + ", so a run of any of them satisfies the schedule; to alert on each, " + setting
-                + "; if they do the same work, add run_labels: " + varying;
+        return "several checks share the schedule of rule " + ruleNumber + ", such as "
+                + Label.format(KeyPatterns.toCheckKey(firstKey).labels()) + " and "
+                + Label.format(KeyPatterns.toCheckKey(secondKey).labels())
+                + ", so a run of any of them satisfies the schedule; to alert on each, " + advice
+                + "; if they do the same work, add run_labels: " + varyingLabels;
     }
 }

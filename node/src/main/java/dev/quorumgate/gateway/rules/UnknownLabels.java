@@ -32,76 +32,76 @@ final class UnknownLabels {
      */
     private static final String HOST = JobSettings.HOST;
 
-    private static final int COMPARED_MAX = 50;
-    private static final int NAMED_MAX = 10;
+    private static final int CANDIDATES_MAX = 50;
+    private static final int LISTED_NAMES_MAX = 10;
     private static final int NAME_LENGTH_MAX = 100;
 
-    private final Set<String> missing;
-    private final Set<String> seen = new TreeSet<>();
+    private final Set<String> missingNames;
+    private final Set<String> seenNames = new TreeSet<>();
 
-    private UnknownLabels(List<String> wanted) {
-        this.missing = new TreeSet<>(wanted);
+    private UnknownLabels(List<String> labelNames) {
+        this.missingNames = new TreeSet<>(labelNames);
     }
 
     /**
      * Reports the selector's labels that no series of the metric has. Stops scanning once all labels are found, or
      * after {@code bytesMax} bytes.
      */
-    static List<String> inSeries(GroupSelector wanted, FamilyIndexEntry metric, StateView view, long bytesMax) {
+    static List<String> findInSeries(GroupSelector selector, FamilyIndexEntry metric, StateView view, long bytesMax) {
         UnknownLabels search = new UnknownLabels(
-                wanted.matchers().stream().map(LabelMatcher::name).toList());
+                selector.matchers().stream().map(LabelMatcher::name).toList());
         long bytes = 0;
         int count = 0;
-        for (FamilyIndexEntry.Holders holders : metric.holders()) {
+        for (FamilyIndexEntry.TypedGroups holders : metric.groupsByType()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
                 for (int i = 0; i < leaf.size(); i++) {
                     Group group = Objects.requireNonNull(view.byKey().get(leaf.key(i)));
                     for (MetricCursor series = group.metrics(metric.name()).cursor(); series.nextMetric(); count++) {
-                        if (search.missing.isEmpty() || bytes > bytesMax) {
-                            return search.report("none of the first " + count + " series of that metric has");
+                        if (search.missingNames.isEmpty() || bytes > bytesMax) {
+                            return search.formatFindings("none of the first " + count + " series of that metric has");
                         }
-                        series.labels().forEach(label -> search.see(label.name()));
+                        series.labels().forEach(label -> search.recordLabel(label.name()));
                         bytes += series.metricEnd() - series.metricStart();
                     }
                 }
             }
         }
-        return search.report("no series of that metric has so far");
+        return search.formatFindings("no series of that metric has so far");
     }
 
     /**
      * Reports the label names that no matching group has. Reports nothing if no group matches, because a rule may be
      * added before its job first pushes.
      */
-    static List<String> inGroups(List<String> wanted, GroupSelector selector, StateView view) {
+    static List<String> findInGroups(List<String> labelNames, GroupSelector selector, StateView view) {
         List<Group> groups = new ArrayList<>();
         try {
             Selection selection = Selection.forCommand(selector);
-            groups.addAll(selection.from(view.byKey()));
-            groups.addAll(selection.from(view.history().gone().byKey()));
+            groups.addAll(selection.selectFrom(view.byKey()));
+            groups.addAll(selection.selectFrom(view.history().tombstones().byKey()));
         } catch (SelectorTooExpensiveException e) {
             return List.of(); // not worth more time for a warning
         }
-        UnknownLabels search = new UnknownLabels(wanted);
-        for (int i = 0; i < groups.size() && !search.missing.isEmpty(); i++) {
-            groups.get(i).key().names().forEach(search::see);
+        UnknownLabels search = new UnknownLabels(labelNames);
+        for (int i = 0; i < groups.size() && !search.missingNames.isEmpty(); i++) {
+            groups.get(i).key().labelNames().forEach(search::recordLabel);
             if (!groups.get(i).runs().processes().runs().isEmpty()) {
-                search.see(HOST);
+                search.recordLabel(HOST);
             }
         }
-        return groups.isEmpty() ? List.of() : search.report("no matching group has so far");
+        return groups.isEmpty() ? List.of() : search.formatFindings("no matching group has so far");
     }
 
-    private void see(String name) {
-        missing.remove(name);
-        if (seen.size() < COMPARED_MAX && !name.equals(GroupingKey.JOB)) {
-            seen.add(Utf16.cut(name, NAME_LENGTH_MAX));
+    private void recordLabel(String name) {
+        missingNames.remove(name);
+        if (seenNames.size() < CANDIDATES_MAX && !name.equals(GroupingKey.JOB)) {
+            seenNames.add(Utf16.truncate(name, NAME_LENGTH_MAX));
         }
     }
 
-    private List<String> report(String absence) {
-        return missing.stream()
-                .map(name -> "names the label " + GoQuote.quote(name) + ", which " + absence + adviceFor(name))
+    private List<String> formatFindings(String absenceClause) {
+        return missingNames.stream()
+                .map(name -> "names the label " + GoQuote.quote(name) + ", which " + absenceClause + suggestLabels(name))
                 .toList();
     }
 
@@ -109,18 +109,18 @@ final class UnknownLabels {
      * Suggests existing labels for a missing label. Substring matches count, because libraries add prefixes, as in
      * {@code spring_batch_job_status}.
      */
-    private String adviceFor(String name) {
-        List<String> similar = seen.stream()
-                .filter(known -> known.contains(name)
-                        || SpellingSuggestions.likely(name, List.of(known)).isPresent())
+    private String suggestLabels(String name) {
+        List<String> similar = seenNames.stream()
+                .filter(candidate -> candidate.contains(name)
+                        || SpellingSuggestions.findLikelyMatch(name, List.of(candidate)).isPresent())
                 .toList();
         if (!similar.isEmpty()) {
-            return "; did you mean " + quoted(similar, " or ") + "?";
+            return "; did you mean " + quoteNames(similar, " or ") + "?";
         }
-        return seen.isEmpty() ? "" : "; their labels include " + quoted(List.copyOf(seen), ", ");
+        return seenNames.isEmpty() ? "" : "; their labels include " + quoteNames(List.copyOf(seenNames), ", ");
     }
 
-    private static String quoted(List<String> names, String separator) {
-        return names.stream().limit(NAMED_MAX).map(GoQuote::quote).collect(Collectors.joining(separator));
+    private static String quoteNames(List<String> names, String separator) {
+        return names.stream().limit(LISTED_NAMES_MAX).map(GoQuote::quote).collect(Collectors.joining(separator));
     }
 }

@@ -20,48 +20,48 @@ import java.util.stream.Collectors;
  * another team's rules.
  */
 public final class UnmonitoredJobs {
-    private static final int NAMED_MAX = 20;
+    private static final int LISTED_JOBS_MAX = 20;
 
     private UnmonitoredJobs() {}
 
     /** Returns a warning for each monitoring setting that would be lost, listing the affected jobs. */
-    public static List<String> of(Rules next, StateView view) {
-        Rules before = view.rules().document();
+    public static List<String> findWarnings(Rules newRules, StateView view) {
+        Rules oldRules = view.rules().document();
         List<GroupingKey> keys = new ArrayList<>();
         view.byKey().forEachEntry((key, group) -> keys.add(key));
-        before.list().stream()
+        oldRules.list().stream()
                 .map(Rule::selector)
-                .filter(selector -> selector.onlyJob().isPresent())
+                .filter(selector -> selector.exactJobName().isPresent())
                 .forEach(selector -> keys.add(selector.commonKey()));
-        Map<String, SortedSet<String>> jobs = new TreeMap<>();
+        Map<String, SortedSet<String>> jobsByLostSetting = new TreeMap<>();
         for (GroupingKey key : keys) {
-            List<String> had = watched(before, key);
-            if (!had.isEmpty()) {
-                had.removeAll(watched(next, key));
-                had.forEach(setting ->
-                        jobs.computeIfAbsent(setting, any -> new TreeSet<>()).add(key.job()));
+            List<String> lostSettings = listMonitoringSettings(oldRules, key);
+            if (!lostSettings.isEmpty()) {
+                lostSettings.removeAll(listMonitoringSettings(newRules, key));
+                lostSettings.forEach(setting ->
+                        jobsByLostSetting.computeIfAbsent(setting, any -> new TreeSet<>()).add(key.job()));
             }
         }
-        return jobs.entrySet().stream()
-                .map(lost -> "these jobs lose " + lost.getKey() + ": "
-                        + lost.getValue().stream()
-                                .limit(NAMED_MAX)
-                                .map(job -> GoQuote.quote(Utf16.cut(job, 100)))
+        return jobsByLostSetting.entrySet().stream()
+                .map(entry -> "these jobs lose " + entry.getKey() + ": "
+                        + entry.getValue().stream()
+                                .limit(LISTED_JOBS_MAX)
+                                .map(job -> GoQuote.quote(Utf16.truncate(job, 100)))
                                 .collect(Collectors.joining(", "))
-                        + (lost.getValue().size() > NAMED_MAX
-                                ? " and " + (lost.getValue().size() - NAMED_MAX) + " more"
+                        + (entry.getValue().size() > LISTED_JOBS_MAX
+                                ? " and " + (entry.getValue().size() - LISTED_JOBS_MAX) + " more"
                                 : ""))
                 .toList();
     }
 
-    private static List<String> watched(Rules rules, GroupingKey key) {
+    private static List<String> listMonitoringSettings(Rules rules, GroupingKey key) {
         List<String> settings = new ArrayList<>();
-        rules.first(key, Rule::timing, SelectorMatcher.DIRECT)
-                .filter(timing -> !timing.isNever())
+        rules.findSetting(key, Rule::schedule, SelectorMatcher.DIRECT)
+                .filter(schedule -> !schedule.isNever())
                 .ifPresent(any -> settings.add("the schedule of their rule"));
-        rules.conditionsOf(key, SelectorMatcher.DIRECT)
+        rules.failureConditionsOf(key, SelectorMatcher.DIRECT)
                 .forEach(condition -> settings.add("the condition '" + condition.text() + "'"));
-        rules.first(key, Rule::lastSuccess, SelectorMatcher.DIRECT)
+        rules.findSetting(key, Rule::lastSuccess, SelectorMatcher.DIRECT)
                 .ifPresent(any -> settings.add("their last_success"));
         return settings;
     }

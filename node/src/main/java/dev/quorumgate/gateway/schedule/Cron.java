@@ -18,7 +18,7 @@ public final class Cron {
 
     private Cron(List<String> lines) {
         this.text = String.join("; ", lines);
-        this.lines = lines.stream().map(Cron::line).toList();
+        this.lines = lines.stream().map(Cron::parseLine).toList();
     }
 
     /**
@@ -39,19 +39,19 @@ public final class Cron {
         return new Cron(lines.isEmpty() ? List.of("") : lines);
     }
 
-    private static CalendarLine line(String text) {
-        String lower = text.toLowerCase(Locale.ROOT).replaceFirst("^oncalendar ?= ?", "");
-        CalendarLine line = OnCalendarLine.isMeant(lower) ? OnCalendarLine.parse(lower) : CrontabLine.parse(lower);
-        if (!line.occurs()) {
+    private static CalendarLine parseLine(String text) {
+        String normalized = text.toLowerCase(Locale.ROOT).replaceFirst("^oncalendar ?= ?", "");
+        CalendarLine line = OnCalendarLine.looksLikeSystemdSyntax(normalized) ? OnCalendarLine.parse(normalized) : CrontabLine.parse(normalized);
+        if (!line.hasOccurrence()) {
             throw new IllegalArgumentException("this day does not occur in these months");
         }
         return line;
     }
 
     /** Returns the first time strictly after the given time that matches any line of the schedule. */
-    LocalDateTime next(LocalDateTime after) {
+    LocalDateTime nextOccurrence(LocalDateTime after) {
         return lines.stream()
-                .map(line -> line.next(after))
+                .map(line -> line.nextOccurrence(after))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
     }

@@ -19,46 +19,46 @@ public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
     public static final Duration DEFAULT_GRACE = Duration.ofHours(1);
 
     /** How early a run may be and still count for the upcoming scheduled time, to allow for hosts with fast clocks. */
-    private static final long EARLY_SECONDS = 60;
+    private static final long EARLY_SECONDS_MAX = 60;
 
     private static final int GAPS_COMPARED = 8;
 
     /**
      * Bounds the search for an expression that, year after year, matches only the hour that daylight saving time skips.
      */
-    private static final int SKIPPED_MAX = 500;
+    private static final int SKIPPED_TIMES_MAX = 500;
 
     @Override
-    public DueTime after(long lastRun) {
-        DueTime next = next(lastRun);
-        long ahead = next.expected() - lastRun;
-        if (ahead > EARLY_SECONDS) {
+    public DueTime nextDueTime(long lastRun) {
+        DueTime next = nextOccurrence(lastRun);
+        long secondsEarly = next.expected() - lastRun;
+        if (secondsEarly > EARLY_SECONDS_MAX) {
             return next;
         }
-        DueTime following = next(next.expected());
-        return 4 * ahead <= following.expected() - next.expected() ? following : next;
+        DueTime following = nextOccurrence(next.expected());
+        return 4 * secondsEarly <= following.expected() - next.expected() ? following : next;
     }
 
     /** Returns the due time of the first scheduled run after {@code time}, which is in Unix seconds. */
-    public DueTime next(long time) {
+    public DueTime nextOccurrence(long time) {
         LocalDateTime local = LocalDateTime.ofInstant(Instant.ofEpochSecond(time), zone);
         for (int skipped = 0; ; skipped++) {
-            local = cron.next(local);
-            ZonedDateTime first = local.atZone(zone);
-            boolean exists = first.toLocalDateTime().equals(local);
-            if ((exists || skipped >= SKIPPED_MAX) && first.toEpochSecond() > time) {
-                long second = first.withLaterOffsetAtOverlap().toEpochSecond();
-                return new DueTime(first.toEpochSecond(), second, second + DEFAULT_GRACE.toSeconds());
+            local = cron.nextOccurrence(local);
+            ZonedDateTime firstOccurrence = local.atZone(zone);
+            boolean exists = firstOccurrence.toLocalDateTime().equals(local);
+            if ((exists || skipped >= SKIPPED_TIMES_MAX) && firstOccurrence.toEpochSecond() > time) {
+                long lastOccurrence = firstOccurrence.withLaterOffsetAtOverlap().toEpochSecond();
+                return new DueTime(firstOccurrence.toEpochSecond(), lastOccurrence, lastOccurrence + DEFAULT_GRACE.toSeconds());
             }
         }
     }
 
     @Override
     public Duration interval() {
-        LocalDateTime time = cron.next(LocalDate.EPOCH.atStartOfDay());
+        LocalDateTime time = cron.nextOccurrence(LocalDate.EPOCH.atStartOfDay());
         List<Duration> gaps = new ArrayList<>();
         while (gaps.size() < GAPS_COMPARED) {
-            LocalDateTime next = cron.next(time);
+            LocalDateTime next = cron.nextOccurrence(time);
             gaps.add(Duration.between(time, next));
             time = next;
         }

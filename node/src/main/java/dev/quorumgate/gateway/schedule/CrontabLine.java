@@ -29,7 +29,7 @@ final class CrontabLine {
             "@annually",
             "0 0 1 1 *");
 
-    private static final Pattern PART = Pattern.compile("(?:[*?]|(\\w{1,9})(?:-(\\w{1,9}))?)(?:/(\\d{1,4}))?");
+    private static final Pattern LIST_ITEM = Pattern.compile("(?:[*?]|(\\w{1,9})(?:-(\\w{1,9}))?)(?:/(\\d{1,4}))?");
     private static final int SUNDAY = 7;
 
     private enum Field {
@@ -39,13 +39,13 @@ final class CrontabLine {
         MONTH("month", 1, 12, "jan feb mar apr may jun jul aug sep oct nov dec"),
         WEEKDAY("day of the week", 0, SUNDAY, "sun mon tue wed thu fri sat");
 
-        private final String title;
+        private final String displayName;
         private final int min;
         private final int max;
         private final String names;
 
-        Field(String title, int min, int max, String names) {
-            this.title = title;
+        Field(String displayName, int min, int max, String names) {
+            this.displayName = displayName;
             this.min = min;
             this.max = max;
             this.names = names;
@@ -54,38 +54,38 @@ final class CrontabLine {
         /** Parses a crontab field into a bit mask of the matching values. */
         long parse(String text) {
             long bits = 0;
-            for (String part : text.split(",", -1)) {
-                Matcher range = PART.matcher(part);
+            for (String item : text.split(",", -1)) {
+                Matcher range = LIST_ITEM.matcher(item);
                 if (!range.matches()) {
-                    throw invalid(part);
+                    throw invalidValueError(item);
                 }
                 String step = range.group(3);
-                int from = range.group(1) == null ? min : number(range.group(1));
+                int from = range.group(1) == null ? min : parseValue(range.group(1));
                 int defaultEnd = range.group(1) == null || step != null ? max : from;
-int to = range.group(2) != null ? number(range.group(2)) : defaultEnd;
+int to = range.group(2) != null ? parseValue(range.group(2)) : defaultEnd;
                 to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
-                int by = step == null ? 1 : Integer.parseInt(step);
-                if (to < from || by == 0 || by > max + 1) {
-                    throw invalid(part);
+                int stepSize = step == null ? 1 : Integer.parseInt(step);
+                if (to < from || stepSize == 0 || stepSize > max + 1) {
+                    throw invalidValueError(item);
                 }
-                for (int value = from; value <= to; value += by) {
+                for (int value = from; value <= to; value += stepSize) {
                     bits |= 1L << value;
                 }
             }
             return bits;
         }
 
-        private int number(String word) {
-            int position = List.of(names.split(" ", -1)).indexOf(word);
-            int value = position >= 0 ? min + position : word.matches("\\d+") ? Integer.parseInt(word) : -1;
+        private int parseValue(String token) {
+            int position = List.of(names.split(" ", -1)).indexOf(token);
+            int value = position >= 0 ? min + position : token.matches("\\d+") ? Integer.parseInt(token) : -1;
             if (value < min || value > max) {
-                throw invalid(word);
+                throw invalidValueError(token);
             }
             return value;
         }
 
-        private IllegalArgumentException invalid(String part) {
-            return new IllegalArgumentException("'" + Utf16.cut(part, 20) + "' is not a valid " + title + "; write "
+        private IllegalArgumentException invalidValueError(String item) {
+            return new IllegalArgumentException("'" + Utf16.truncate(item, 20) + "' is not a valid " + displayName + "; write "
                     + min + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
                     + ", a rising range, a list, or a step up to */" + (max + 1));
         }
@@ -100,28 +100,28 @@ int to = range.group(2) != null ? number(range.group(2)) : defaultEnd;
      */
     static CalendarLine parse(String text) {
         String[] fields = NICKNAMES.getOrDefault(text, text).split(" ", -1);
-        otherDialect(text, fields.length).ifPresent(reason -> {
+        explainUnsupportedSyntax(text, fields.length).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
         long minutes = Field.MINUTE.parse(fields[0]);
         long hours = Field.HOUR.parse(fields[1]);
-        List<String> listed = new ArrayList<>(List.of(fields[2].split(",", -1)));
-        boolean hasLast = listed.removeIf("l"::equals);
-        long days = listed.isEmpty() ? 0 : Field.DAY.parse(String.join(",", listed));
-        long written = Field.WEEKDAY.parse(fields[4]);
+        List<String> dayItems = new ArrayList<>(List.of(fields[2].split(",", -1)));
+        boolean hasLastDay = dayItems.removeIf("l"::equals);
+        long days = dayItems.isEmpty() ? 0 : Field.DAY.parse(String.join(",", dayItems));
+        long weekdays = Field.WEEKDAY.parse(fields[4]);
         // If neither day field starts with a wildcard, a date needs to match only one of them.
         return new CalendarLine(
                 minutes,
                 hours,
                 days,
-                hasLast ? 1L << 1 : 0,
+                hasLastDay ? 1L << 1 : 0,
                 Field.MONTH.parse(fields[3]),
-                written | ((written & 1) << SUNDAY),
+                weekdays | ((weekdays & 1) << SUNDAY),
                 !fields[2].matches("[*?].*") && !fields[4].matches("[*?].*"));
     }
 
-    private static Optional<String> otherDialect(String text, int fields) {
-        String sunday = "Sunday as 1, so 2-6 there is mon-fri here; write the days as names";
+    private static Optional<String> explainUnsupportedSyntax(String text, int fieldCount) {
+        String sundayHint = "Sunday as 1, so 2-6 there is mon-fri here; write the days as names";
         if (text.matches("(cron_)?tz=.*")) {
             return Optional.of("set the time zone with the key timezone");
         }
@@ -132,7 +132,7 @@ int to = range.group(2) != null ? number(range.group(2)) : defaultEnd;
         if (text.startsWith("cron(") || text.matches("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+")) {
             return Optional.of(
                     "this is AWS cron syntax. Write its first five fields, without cron() and the year. AWS counts "
-                            + sunday);
+                            + sundayHint);
         }
         if (text.matches(".*\\bh\\b.*")) {
             return Optional.of(
@@ -141,12 +141,12 @@ int to = range.group(2) != null ? number(range.group(2)) : defaultEnd;
         if (text.matches("([-\\d*/,]+ ){3}(\\S+ ){2}([-\\d*?,#l]|sun|mon|tue|wed|thu|fri|sat){1,30}( [-\\d*/,]+)?")) {
             return Optional.of(
                     "this is Quartz or Spring cron syntax. Leave out the seconds in its first field, and the year. Quartz counts "
-                            + sunday);
+                            + sundayHint);
         }
-        return fields == Field.values().length
+        return fieldCount == Field.values().length
                 ? Optional.empty()
                 : Optional.of(
                         "expected five fields as in a crontab (minute, hour, day of the month, month, day of the week), such as '0 3 * * 1-5', or @daily, or systemd's 'Mon..Fri 03:00'; got "
-                                + fields);
+                                + fieldCount);
     }
 }

@@ -34,16 +34,16 @@ final class DstTransitions {
             "Asia/Jerusalem",
             "Africa/Cairo");
 
-    private static final Instant FIRST = Instant.parse("2020-01-01T00:00:00Z");
-    private static final int CHANGES_PER_ZONE = 160;
+    private static final Instant RANGE_START = Instant.parse("2020-01-01T00:00:00Z");
+    private static final int TRANSITIONS_PER_ZONE = 160;
 
-    private static final long[] TIMES = ZONES.stream()
+    private static final long[] TRANSITION_TIMES = ZONES.stream()
             .map(zone -> ZoneId.of(zone).getRules())
             .flatMap(rules -> Stream.iterate(
-                            rules.nextTransition(FIRST),
+                            rules.nextTransition(RANGE_START),
                             Objects::nonNull,
-                            change -> rules.nextTransition(change.getInstant()))
-                    .limit(CHANGES_PER_ZONE))
+                            transition -> rules.nextTransition(transition.getInstant()))
+                    .limit(TRANSITIONS_PER_ZONE))
             .mapToLong(ZoneOffsetTransition::toEpochSecond)
             .sorted()
             .toArray();
@@ -54,9 +54,9 @@ final class DstTransitions {
      * Returns the number of seconds by which daylight saving time may have shifted clocks between two times, given in
      * Unix seconds.
      */
-    static long between(long from, long to) {
-        int found = Arrays.binarySearch(TIMES, from);
-        int next = found >= 0 ? found : -1 - found;
-        return next < TIMES.length && TIMES[next] <= to ? Duration.ofHours(1).toSeconds() : 0;
+    static long maxShiftBetween(long from, long to) {
+        int index = Arrays.binarySearch(TRANSITION_TIMES, from);
+        int nextIndex = index >= 0 ? index : -1 - index;
+        return nextIndex < TRANSITION_TIMES.length && TRANSITION_TIMES[nextIndex] <= to ? Duration.ofHours(1).toSeconds() : 0;
     }
 }

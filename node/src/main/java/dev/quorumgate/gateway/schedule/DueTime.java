@@ -16,19 +16,19 @@ public record DueTime(long expected, long latest, long overdue) {
     private static final long QUARTER_HOUR = 900;
 
     /** Returns how late a run may be for the given run interval. Both values are in seconds. */
-    public static long tolerance(long interval) {
+    public static long toleranceFor(long interval) {
         return Math.max(TOLERANCE_MIN, Math.max(Math.min(interval, QUARTER_HOUR), interval / 8));
     }
 
     /** Returns a due time in which the grace period, if present, replaces the default tolerance. */
-    public DueTime with(Optional<Duration> grace) {
+    public DueTime withGrace(Optional<Duration> grace) {
         return grace.isEmpty()
                 ? this
                 : new DueTime(expected, latest, latest + grace.get().toSeconds());
     }
 
     /** Postpones the overdue deadline to at least the given time, for example while a started run may still finish. */
-    public DueTime notBefore(long time) {
+    public DueTime extendDeadlineTo(long time) {
         return time <= overdue ? this : new DueTime(expected, latest, time);
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * optional. Seconds are ignored.
  */
 final class OnCalendarLine {
-    private static final Map<String, String> WORDS = Map.of(
+    private static final Map<String, String> SHORTHANDS = Map.of(
             "minutely",
             "*:*",
             "hourly",
@@ -35,8 +35,8 @@ final class OnCalendarLine {
     private static final Pattern LINE = Pattern.compile(
             "(?:(?<weekdays>[a-z][-a-z,.]*) )?(?:(?:(?<year>F)-)?(?<month>F)(?<end>[-~])(?<day>F) )?(?:(?<hour>F):(?<minute>F)(?::(?<second>F))? )?(?<zone>[a-z]\\S* )?"
                     .replace("F", "[*\\d,./]+"));
-    private static final Pattern PART = Pattern.compile("(\\d{1,2})(?:\\.\\.(\\d{1,2}))?(?:/(\\d{1,2}))?");
-    private static final long ALL = -1;
+    private static final Pattern LIST_ITEM = Pattern.compile("(\\d{1,2})(?:\\.\\.(\\d{1,2}))?(?:/(\\d{1,2}))?");
+    private static final long ALL_WEEKDAYS = -1;
 
     private OnCalendarLine() {}
 
@@ -44,10 +44,10 @@ final class OnCalendarLine {
      * Returns whether a schedule line appears to use systemd syntax rather than crontab syntax. The line may still be
      * invalid.
      */
-    static boolean isMeant(String text) {
+    static boolean looksLikeSystemdSyntax(String text) {
         return text.split(" ", -1).length < 5
                 && (text.matches(".*[:~].*|(\\S+ )?[*\\d][^ -]*-\\S+( [a-z]\\S*)?|(mon|tue|wed|thu|fri|sat|sun).*")
-                        || WORDS.containsKey(text.split(" ", -1)[0]));
+                        || SHORTHANDS.containsKey(text.split(" ", -1)[0]));
     }
 
     /**
@@ -56,8 +56,8 @@ final class OnCalendarLine {
      * @param text the expression in lower case, with single spaces between fields
      */
     static CalendarLine parse(String text) {
-        String first = text.split(" ", -1)[0];
-        Matcher line = LINE.matcher(WORDS.getOrDefault(first, first) + text.substring(first.length()) + " ");
+        String firstWord = text.split(" ", -1)[0];
+        Matcher line = LINE.matcher(SHORTHANDS.getOrDefault(firstWord, firstWord) + text.substring(firstWord.length()) + " ");
         if (!line.matches()) {
             throw new IllegalArgumentException(
                     "expected systemd's days of the week, date and time, such as 'Mon..Fri *-*-* 03:00'");
@@ -65,25 +65,25 @@ final class OnCalendarLine {
         if (line.group("zone") != null) {
             throw new IllegalArgumentException("set the time zone with the key timezone");
         }
-        if (!field(line, "year", "*").equals("*")) {
+        if (!fieldOrDefault(line, "year", "*").equals("*")) {
             throw new IllegalArgumentException("a schedule repeats forever, so its year must be *");
         }
-        values(field(line, "second", "0"), 0, 59, false);
+        parseField(fieldOrDefault(line, "second", "0"), 0, 59, false);
         boolean isFromEnd =
-                field(line, "end", "-").equals("~") && !line.group("day").equals("*");
-        long days = values(field(line, "day", "*"), 1, isFromEnd ? 28 : 31, isFromEnd);
+                fieldOrDefault(line, "end", "-").equals("~") && !line.group("day").equals("*");
+        long days = parseField(fieldOrDefault(line, "day", "*"), 1, isFromEnd ? 28 : 31, isFromEnd);
         return new CalendarLine(
-                values(field(line, "minute", "0"), 0, 59, false),
-                values(field(line, "hour", "0"), 0, 23, false),
+                parseField(fieldOrDefault(line, "minute", "0"), 0, 59, false),
+                parseField(fieldOrDefault(line, "hour", "0"), 0, 23, false),
                 isFromEnd ? 0 : days,
                 isFromEnd ? days : 0,
-                values(field(line, "month", "*"), 1, 12, false),
-                line.group("weekdays") == null ? ALL : weekdays(line.group("weekdays")),
+                parseField(fieldOrDefault(line, "month", "*"), 1, 12, false),
+                line.group("weekdays") == null ? ALL_WEEKDAYS : parseWeekdays(line.group("weekdays")),
                 false);
     }
 
-    private static String field(Matcher line, String name, String absent) {
-        return Objects.requireNonNullElse(line.group(name), absent);
+    private static String fieldOrDefault(Matcher line, String name, String defaultValue) {
+        return Objects.requireNonNullElse(line.group(name), defaultValue);
     }
 
     /**
@@ -91,38 +91,38 @@ final class OnCalendarLine {
      *
      * @param isFromEnd true if days are counted from the end of the month, so that an open-ended step counts down
      */
-    private static long values(String text, int min, int max, boolean isFromEnd) {
+    private static long parseField(String text, int min, int max, boolean isFromEnd) {
         long bits = 0;
-        for (String part : (text.equals("*") ? min + ".." + max : text).split(",", -1)) {
-            Matcher range = PART.matcher(part);
+        for (String item : (text.equals("*") ? min + ".." + max : text).split(",", -1)) {
+            Matcher range = LIST_ITEM.matcher(item);
             if (!range.matches()) {
-                throw invalid(part, min, max);
+                throw invalidValueError(item, min, max);
             }
             int from = Integer.parseInt(range.group(1));
-            int by = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
-            boolean isOpen = range.group(2) == null && range.group(3) != null;
-            int to = isOpen ? max : range.group(2) == null ? from : Integer.parseInt(range.group(2));
-            if (from < min || to < from || to > max || by == 0) {
-                throw invalid(part, min, max);
+            int step = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
+            boolean isOpenEnded = range.group(2) == null && range.group(3) != null;
+            int to = isOpenEnded ? max : range.group(2) == null ? from : Integer.parseInt(range.group(2));
+            if (from < min || to < from || to > max || step == 0) {
+                throw invalidValueError(item, min, max);
             }
-            for (int value = from; value >= min && value <= to; value += isOpen && isFromEnd ? -by : by) {
+            for (int value = from; value >= min && value <= to; value += isOpenEnded && isFromEnd ? -step : step) {
                 bits |= 1L << value;
             }
         }
         return bits;
     }
 
-    private static IllegalArgumentException invalid(String part, int min, int max) {
-        return new IllegalArgumentException("systemd does not accept '" + Utf16.cut(part, 20) + "' there; write *, "
+    private static IllegalArgumentException invalidValueError(String item, int min, int max) {
+        return new IllegalArgumentException("systemd does not accept '" + Utf16.truncate(item, 20) + "' there; write *, "
                 + min + " to " + max + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
     }
 
-    private static long weekdays(String text) {
+    private static long parseWeekdays(String text) {
         long bits = 0;
-        for (String part : text.replaceFirst(",$", "").split(",", -1)) {
-            String[] ends = part.split("\\.\\.|-", 2);
-            int from = weekday(ends[0]);
-            int to = weekday(ends[ends.length - 1]);
+        for (String item : text.replaceFirst(",$", "").split(",", -1)) {
+            String[] bounds = item.split("\\.\\.|-", 2);
+            int from = parseWeekday(bounds[0]);
+            int to = parseWeekday(bounds[bounds.length - 1]);
             if (to < from) {
                 throw new IllegalArgumentException("a range of days must lie within Mon..Sun");
             }
@@ -131,13 +131,13 @@ final class OnCalendarLine {
         return bits;
     }
 
-    private static int weekday(String name) {
+    private static int parseWeekday(String name) {
         return Stream.of(DayOfWeek.values())
                 .filter(day -> day.name().equalsIgnoreCase(name)
                         || day.name().substring(0, 3).equalsIgnoreCase(name))
                 .findAny()
                 .orElseThrow(() ->
-                        new IllegalArgumentException("'" + Utf16.cut(name, 20) + "' is not a valid day of the week"))
+                        new IllegalArgumentException("'" + Utf16.truncate(name, 20) + "' is not a valid day of the week"))
                 .getValue();
     }
 }

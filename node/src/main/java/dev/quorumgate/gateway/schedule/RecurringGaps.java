@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.schedule;
 
-import dev.quorumgate.state.runs.PushHistory.Pause;
+import dev.quorumgate.state.runs.PushHistory.Gap;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * Times are Unix seconds.
  */
 final class RecurringGaps {
-    private static final int VOTES = 3;
+    private static final int PERIODS_COMPARED = 3;
 
     /**
      * The maximum number of periods to look back. A day without any run is skipped, so the search may have to cross a
@@ -38,29 +38,29 @@ final class RecurringGaps {
         }
     }
 
-    private final long first;
-    private final List<Pause> pauses = new ArrayList<>();
+    private final long firstPush;
+    private final List<Gap> longGaps = new ArrayList<>();
 
     /**
      * Collects the long gaps of a push history.
      *
-     * @param first the time of the first push
-     * @param punctual the length in seconds up to which a gap is on schedule, and therefore ignored
+     * @param firstPush the time of the first push
+     * @param allowedGap the length in seconds up to which a gap is on schedule, and therefore ignored
      */
-    RecurringGaps(long first, List<Pause> all, long punctual) {
-        this.first = first;
-        for (Pause pause : all) {
-            if (pause.seconds() > punctual) {
-                pauses.add(pause);
+    RecurringGaps(long firstPush, List<Gap> allGaps, long allowedGap) {
+        this.firstPush = firstPush;
+        for (Gap gap : allGaps) {
+            if (gap.seconds() > allowedGap) {
+                longGaps.add(gap);
             }
         }
     }
 
     /** Returns the expected end of a recurring gap that spans the given time range, or 0 if there is no such gap. */
-    long endOf(long from, long to) {
+    long predictGapEnd(long from, long to) {
         long end = 0;
-        for (Period period : pauses.isEmpty() ? List.<Period>of() : List.of(Period.values())) {
-            end = Math.max(end, endOf(from, to, period));
+        for (Period period : longGaps.isEmpty() ? List.<Period>of() : List.of(Period.values())) {
+            end = Math.max(end, predictGapEnd(from, to, period));
         }
         return end;
     }
@@ -69,12 +69,12 @@ final class RecurringGaps {
      * Returns the expected end of a gap that recurs with the given period, or 0 if there is none. With fewer than three
      * periods of history, one occurrence is enough.
      */
-    private long endOf(long from, long to, Period period) {
+    private long predictGapEnd(long from, long to, Period period) {
         List<Long> ends = new ArrayList<>();
         for (int i = 1;
-                i <= PERIODS_MAX && ends.size() < VOTES && from - i * period.seconds + period.variation >= first;
+                i <= PERIODS_MAX && ends.size() < PERIODS_COMPARED && from - i * period.seconds + period.variation >= firstPush;
                 i++) {
-            vote(from, to, period, i * period.seconds).ifPresent(ends::add);
+            projectEarlierGapEnd(from, to, period, i * period.seconds).ifPresent(ends::add);
         }
         Collections.sort(ends);
         return ends.isEmpty() ? 0 : ends.get(ends.size() / 2);
@@ -84,24 +84,24 @@ final class RecurringGaps {
      * Finds the gap that spanned the time range {@code shift} seconds earlier, and returns its end projected onto the
      * current period. Returns 0 if there was no such gap, or empty if the job did not run for that whole period.
      */
-    private OptionalLong vote(long from, long to, Period period, long shift) {
-        long slack = period.variation + DstTransitions.between(from - shift, to);
+    private OptionalLong projectEarlierGapEnd(long from, long to, Period period, long shift) {
+        long slack = period.variation + DstTransitions.maxShiftBetween(from - shift, to);
         long end = 0;
-        for (Pause pause : pauses) {
-            if (pause.start() + shift - slack > from
-                    || pause.end() + shift + slack <= to
-                    || pause.seconds() < 2 * period.variation) {
+        for (Gap gap : longGaps) {
+            if (gap.start() + shift - slack > from
+                    || gap.end() + shift + slack <= to
+                    || gap.seconds() < 2 * period.variation) {
                 continue;
             }
-            if (pause.seconds() >= period.seconds) {
+            if (gap.seconds() >= period.seconds) {
                 return OptionalLong.empty();
             }
             // The slack can shift any gap, but extends only a long gap.
             end = Math.max(
                     end,
                     Math.min(
-                            pause.end() + shift + slack,
-                            from + pause.seconds() + (pause.seconds() > 2 * slack ? slack : period.variation)));
+                            gap.end() + shift + slack,
+                            from + gap.seconds() + (gap.seconds() > 2 * slack ? slack : period.variation)));
         }
         return OptionalLong.of(end);
     }

@@ -9,53 +9,53 @@ import java.io.OutputStream;
  */
 abstract class CompressingSink extends ResponseSink {
     /** The minimum size of a chunk that is compressed separately, in bytes. */
-    private static final int OWN_PIECE_MIN = 1024;
+    private static final int SEPARATE_CHUNK_BYTES_MIN = 1024;
 
-    private final ByteBuilder collected = ByteBuilder.draining(ScrapeOutput.PART_BYTES, this::writeCollected);
+    private final ByteBuilder buffer = ByteBuilder.withDrain(ScrapeOutput.CHUNK_BYTES, this::writeBuffered);
 
     CompressingSink(OutputStream out) {
         super(out);
     }
 
     /** Compresses the data into a chunk that is valid at the current end of the stream. */
-    abstract EncodedChunk compress(ByteBuilder part);
+    abstract EncodedChunk compress(ByteBuilder data);
 
-    abstract void writeCompressed(EncodedChunk piece);
+    abstract void writeCompressed(EncodedChunk chunk);
 
-    void writeCollected(ByteBuilder part) {
-        writeCompressed(compress(part));
+    void writeBuffered(ByteBuilder data) {
+        writeCompressed(compress(data));
     }
 
-    final boolean hasCollected() {
-        return collected.length() > 0;
+    final boolean hasBufferedData() {
+        return buffer.length() > 0;
     }
 
     @Override
     final void append(byte[] bytes, int length) {
-        collected.append(bytes, 0, length);
+        buffer.append(bytes, 0, length);
     }
 
     @Override
-    final EncodedChunk pieceOf(ByteBuilder part) {
-        if (part.length() < OWN_PIECE_MIN) {
-            return super.pieceOf(part);
+    final EncodedChunk encodeChunk(ByteBuilder data) {
+        if (data.length() < SEPARATE_CHUNK_BYTES_MIN) {
+            return super.encodeChunk(data);
         }
-        collected.drain();
-        return compress(part);
+        buffer.drain();
+        return compress(data);
     }
 
     @Override
-    final void append(EncodedChunk piece) {
-        if (piece instanceof EncodedChunk.Plain) {
-            super.append(piece);
+    final void append(EncodedChunk chunk) {
+        if (chunk instanceof EncodedChunk.Uncompressed) {
+            super.append(chunk);
         } else {
-            collected.drain();
-            writeCompressed(piece);
+            buffer.drain();
+            writeCompressed(chunk);
         }
     }
 
     @Override
     void finish() {
-        collected.drain();
+        buffer.drain();
     }
 }

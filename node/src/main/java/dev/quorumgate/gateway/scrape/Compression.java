@@ -8,24 +8,24 @@ import java.io.OutputStream;
 public enum Compression {
     IDENTITY {
         @Override
-        ResponseSink sink(OutputStream out) {
+        ResponseSink newSink(OutputStream out) {
             return new ResponseSink(out);
         }
     },
     GZIP {
         @Override
-        ResponseSink sink(OutputStream out) throws IOException {
+        ResponseSink newSink(OutputStream out) throws IOException {
             return new GzipSink(out);
         }
     },
     ZSTD {
         @Override
         public boolean isAvailable() {
-            return Zstd.LOADED;
+            return ZstdLoader.LOADED;
         }
 
         @Override
-        ResponseSink sink(OutputStream out) {
+        ResponseSink newSink(OutputStream out) {
             return new ZstdSink(out);
         }
     };
@@ -35,10 +35,10 @@ public enum Compression {
         return true;
     }
 
-    abstract ResponseSink sink(OutputStream out) throws IOException;
+    abstract ResponseSink newSink(OutputStream out) throws IOException;
 
     /** Loads the native zstd library lazily, because few scrapers need it. */
-    private static final class Zstd {
+    private static final class ZstdLoader {
         static final boolean LOADED = load();
 
         private static boolean load() {

@@ -11,7 +11,7 @@ final class Crc32Combination {
     private static final int ONE = 0x80000000;
 
     /** A lookup table that holds x^(2^n), modulo the CRC polynomial, at index n. */
-    private static final int[] POWERS = powers();
+    private static final int[] POWERS = buildPowerTable();
 
     private Crc32Combination() {}
 
@@ -19,7 +19,7 @@ final class Crc32Combination {
      * Returns the factor that {@link #combine} needs for a second chunk of the given length. The computation is
      * expensive, so the result is stored with the chunk.
      */
-    static int shift(long bytes) {
+    static int computeShiftFactor(long bytes) {
         int product = ONE;
         int power = 3; // a byte has 2^3 bits
         for (long rest = bytes; rest != 0; rest >>>= 1) {
@@ -32,11 +32,11 @@ final class Crc32Combination {
     }
 
     /** Returns the CRC-32 of the first chunk followed by the second chunk. */
-    static int combine(int first, int second, int secondShift) {
-        return multiply(secondShift, first) ^ second;
+    static int combine(int firstCrc, int secondCrc, int secondShift) {
+        return multiply(secondShift, firstCrc) ^ secondCrc;
     }
 
-    private static int[] powers() {
+    private static int[] buildPowerTable() {
         int[] powers = new int[32];
         powers[0] = ONE >>> 1;
         for (int n = 1; n < powers.length; n++) {

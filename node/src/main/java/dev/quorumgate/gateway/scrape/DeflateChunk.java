@@ -14,28 +14,28 @@ final class DeflateChunk implements EncodedChunk {
     private static final int LEVEL = 5;
 
     /** The empty dictionary, for a chunk that refers to no earlier data. */
-    static final byte[] NO_CONTEXT = {};
+    static final byte[] NO_DICTIONARY = {};
 
     /**
      * The dictionary size, which fits the line of a typical series. A chunk's first line then compresses as well as its
      * other lines.
      */
-    private static final int CONTEXT_BYTES = 96;
+    private static final int DICTIONARY_BYTES = 96;
 
     private final byte[] compressed;
-    private final int plainLength;
+    private final int uncompressedLength;
     private final int crc;
     private final int crcShift;
-    private final byte[] context;
-    private final byte[] ending;
+    private final byte[] dictionary;
+    private final byte[] trailingBytes;
 
-    private DeflateChunk(byte[] compressed, int plainLength, int crc, byte[] context, byte[] ending) {
+    private DeflateChunk(byte[] compressed, int uncompressedLength, int crc, byte[] dictionary, byte[] trailingBytes) {
         this.compressed = compressed;
-        this.plainLength = plainLength;
+        this.uncompressedLength = uncompressedLength;
         this.crc = crc;
-        this.crcShift = Crc32Combination.shift(plainLength);
-        this.context = context;
-        this.ending = ending;
+        this.crcShift = Crc32Combination.computeShiftFactor(uncompressedLength);
+        this.dictionary = dictionary;
+        this.trailingBytes = trailingBytes;
     }
 
     /**
@@ -52,22 +52,22 @@ final class DeflateChunk implements EncodedChunk {
     /**
      * Compresses the first {@code length} bytes of the array into a chunk.
      *
-     * @param context the {@link #ending} of the previous chunk
+     * @param dictionary the {@link #trailingBytes} of the previous chunk
      * @param deflater a raw deflater that no other thread uses. It must have been used only for chunks, because each
      *     chunk ends with a full flush, which prevents references to earlier data
      */
-    static DeflateChunk of(byte[] plain, int length, byte[] context, Deflater deflater) {
+    static DeflateChunk compress(byte[] data, int length, byte[] dictionary, Deflater deflater) {
         CRC32 crc = new CRC32();
-        crc.update(plain, 0, length);
-        deflater.setDictionary(context);
-        deflater.setInput(plain, 0, length);
+        crc.update(data, 0, length);
+        deflater.setDictionary(dictionary);
+        deflater.setInput(data, 0, length);
         byte[] out = new byte[length / 4 + 64];
         int size = 0;
         while (true) {
             size += deflater.deflate(out, size, out.length - size, Deflater.FULL_FLUSH);
             if (size < out.length) {
-                byte[] ending = Arrays.copyOfRange(plain, Math.max(0, length - CONTEXT_BYTES), length);
-                return new DeflateChunk(Arrays.copyOf(out, size), length, (int) crc.getValue(), context, ending);
+                byte[] trailingBytes = Arrays.copyOfRange(data, Math.max(0, length - DICTIONARY_BYTES), length);
+                return new DeflateChunk(Arrays.copyOf(out, size), length, (int) crc.getValue(), dictionary, trailingBytes);
             }
             out = Arrays.copyOf(out, out.length * 2);
         }
@@ -75,29 +75,29 @@ final class DeflateChunk implements EncodedChunk {
 
     @Override
     public long heapBytes() {
-        return OVERHEAD_BYTES + 2L * CONTEXT_BYTES + compressed.length;
+        return OVERHEAD_BYTES + 2L * DICTIONARY_BYTES + compressed.length;
     }
 
-    byte[] compressed() {
+    byte[] compressedBytes() {
         return compressed;
     }
 
     /** Returns the last uncompressed bytes, which are the dictionary of the next chunk. */
-    byte[] ending() {
-        return ending;
+    byte[] trailingBytes() {
+        return trailingBytes;
     }
 
     /** Returns whether this chunk is valid after the given bytes, which must equal its compression dictionary. */
-    boolean canFollow(byte[] bytes) {
-        return Arrays.equals(context, bytes);
+    boolean canFollow(byte[] precedingBytes) {
+        return Arrays.equals(dictionary, precedingBytes);
     }
 
-    int plainLength() {
-        return plainLength;
+    int uncompressedLength() {
+        return uncompressedLength;
     }
 
     /** Returns the CRC-32 of the stream including this chunk, given the CRC-32 of the preceding data. */
-    int crcAfter(int before) {
-        return Crc32Combination.combine(before, crc, crcShift);
+    int combineCrc(int precedingCrc) {
+        return Crc32Combination.combine(precedingCrc, crc, crcShift);
     }
 }

@@ -4,7 +4,7 @@ package dev.quorumgate.gateway.scrape;
  * A cacheable chunk of a rendered {@link ScrapeBlock}, as encoded by a {@link ResponseSink}: uncompressed, deflate or
  * zstd. Immutable.
  */
-sealed interface EncodedChunk permits EncodedChunk.Plain, EncodedChunk.Frame, DeflateChunk {
+sealed interface EncodedChunk permits EncodedChunk.Uncompressed, EncodedChunk.ZstdFrame, DeflateChunk {
     /** The estimated heap overhead of a chunk's objects, excluding its payload. */
     int OVERHEAD_BYTES = 128;
 
@@ -13,7 +13,7 @@ sealed interface EncodedChunk permits EncodedChunk.Plain, EncodedChunk.Frame, De
 
     /** An uncompressed chunk. */
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-    record Plain(byte[] bytes) implements EncodedChunk {
+    record Uncompressed(byte[] bytes) implements EncodedChunk {
         @Override
         public long heapBytes() {
             return OVERHEAD_BYTES + (long) bytes.length;
@@ -22,7 +22,7 @@ sealed interface EncodedChunk permits EncodedChunk.Plain, EncodedChunk.Frame, De
 
     /** A chunk that is compressed as one zstd frame. */
     @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-    record Frame(byte[] bytes) implements EncodedChunk {
+    record ZstdFrame(byte[] bytes) implements EncodedChunk {
         @Override
         public long heapBytes() {
             return OVERHEAD_BYTES + (long) bytes.length;

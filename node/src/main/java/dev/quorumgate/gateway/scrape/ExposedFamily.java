@@ -14,68 +14,68 @@ import java.util.function.Predicate;
  *
  * @param name the family name as the scraper sees it, after escaping
  */
-record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyIndexEntry> pushed, ScrapeBlocks blocks) {
+record ExposedFamily(String name, Optional<MetricFamily> nodeFamily, Optional<FamilyIndexEntry> pushedFamily, ScrapeBlocks blocks) {
     MetricType type() {
-        return own.map(MetricFamily::type)
-                .or(() -> pushed.map(FamilyIndexEntry::type))
+        return nodeFamily.map(MetricFamily::type)
+                .or(() -> pushedFamily.map(FamilyIndexEntry::type))
                 .orElseThrow();
     }
 
     Optional<String> help() {
-        return own.isPresent() ? own.get().metadata().help() : pushed.flatMap(FamilyIndexEntry::help);
+        return nodeFamily.isPresent() ? nodeFamily.get().metadata().help() : pushedFamily.flatMap(FamilyIndexEntry::help);
     }
 
     /** Returns the family's unit, or empty if it has none or the unit would make scrapers reject the whole response. */
     Optional<String> unit() {
-        Optional<String> unit = own.isPresent() ? own.get().metadata().unit() : pushed.flatMap(FamilyIndexEntry::unit);
-        return unit.filter(text -> OpenMetricsRules.allowUnit(name, type(), text));
+        Optional<String> unit = nodeFamily.isPresent() ? nodeFamily.get().metadata().unit() : pushedFamily.flatMap(FamilyIndexEntry::unit);
+        return unit.filter(text -> OpenMetricsRules.isValidUnit(name, type(), text));
     }
 
     /** Returns whether escaping makes the exposed name differ from the stored name. */
-    boolean isRenamed() {
-        return pushed.isPresent() && !pushed.get().name().equals(name);
+    boolean isNameEscaped() {
+        return pushedFamily.isPresent() && !pushedFamily.get().name().equals(name);
     }
 
     /** Returns whether the family's name, or one of its sample names, collides with another family. */
-    boolean sharesSampleName(OpenMetricsRules.Types others) {
-        return isTaken(name, others)
-                || (type().hasSumAndCount() && (isTaken(name + "_sum", others) || isTaken(name + "_count", others)))
-                || (type().hasBuckets() && isTaken(name + "_bucket", others));
+    boolean hasNameCollision(OpenMetricsRules.TypeLookup otherFamilies) {
+        return isNameTaken(name, otherFamilies)
+                || (type().hasSumAndCount() && (isNameTaken(name + "_sum", otherFamilies) || isNameTaken(name + "_count", otherFamilies)))
+                || (type().hasBuckets() && isNameTaken(name + "_bucket", otherFamilies));
     }
 
-    private static boolean isTaken(String sample, OpenMetricsRules.Types others) {
-        return others.of(sample).isPresent() || OpenMetricsRules.isSumCountOrBucket(sample, others);
+    private static boolean isNameTaken(String sampleName, OpenMetricsRules.TypeLookup otherFamilies) {
+        return otherFamilies.of(sampleName).isPresent() || OpenMetricsRules.isSumCountOrBucket(sampleName, otherFamilies);
     }
 
     /** Returns whether any pushed label name is outside Prometheus's legacy character set, and so may need escaping. */
-    boolean hasForeignLabels() {
-        return !allBlocksMatch(block -> !block.hasForeignLabels());
+    boolean hasNonLegacyLabels() {
+        return !allBlocksMatch(block -> !block.hasNonLegacyLabels());
     }
 
     /** Returns whether all of the family's values are valid in OpenMetrics. */
     boolean isAllowedInOpenMetrics() {
-        return !OpenMetricsRules.restrictValues(
-                        pushed.map(FamilyIndexEntry::name).orElse(name), type())
-                || (own.map(family -> OpenMetricsRules.allowValues(family, type()))
+        return !OpenMetricsRules.restrictsValues(
+                        pushedFamily.map(FamilyIndexEntry::name).orElse(name), type())
+                || (nodeFamily.map(family -> OpenMetricsRules.hasValidValues(family, type()))
                                 .orElse(true)
                         && allBlocksMatch(ScrapeBlock::isAllowedInOpenMetrics));
     }
 
     /** Returns whether OpenMetrics would expose an exemplar. The node's own metrics have none. */
     boolean hasExemplars() {
-        return OpenMetricsRules.allowExemplars(name, type()) && !allBlocksMatch(block -> !block.hasExemplars());
+        return OpenMetricsRules.supportsExemplars(name, type()) && !allBlocksMatch(block -> !block.hasExemplars());
     }
 
     /** Returns the protobuf size of the family's unescaped metrics, in bytes. */
     long protobufLength() {
-        long[] sum = {own.map(family -> family.byteCount()).orElse(0L)};
+        long[] sum = {nodeFamily.map(family -> family.byteCount()).orElse(0L)};
         forEachBlock(block -> sum[0] += block.protobufLength());
         return sum[0];
     }
 
     /** Visits the family's unescaped metrics: first the node's own, then each group's. */
-    void forEachPart(Consumer<MetricFamily> action) {
-        own.ifPresent(action);
+    void forEachSourceFamily(Consumer<MetricFamily> action) {
+        nodeFamily.ifPresent(action);
         forEachBlock(block -> block.forEach(action));
     }
 
@@ -87,7 +87,7 @@ record ExposedFamily(String name, Optional<MetricFamily> own, Optional<FamilyInd
         });
     }
 
-    private boolean allBlocksMatch(Predicate<ScrapeBlock> test) {
-        return pushed.isEmpty() || blocks.allMatch(pushed.get(), type(), test);
+    private boolean allBlocksMatch(Predicate<ScrapeBlock> predicate) {
+        return pushedFamily.isEmpty() || blocks.allMatch(pushedFamily.get(), type(), predicate);
     }
 }

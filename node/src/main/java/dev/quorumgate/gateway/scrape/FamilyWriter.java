@@ -15,13 +15,13 @@ interface FamilyWriter {
      * @param protobufLength computes the protobuf size of all the family's metrics
      * @return a consumer that writes the family's metrics
      */
-    Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength);
+    Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength);
 
     /** Writes the trailer of the current family, if the format has one. */
     void endFamily();
 
     /** Writes the trailer of the response, if the format has one. */
-    void end();
+    void endResponse();
 
     static FamilyWriter of(ExpositionFormat.Encoding encoding, ByteBuilder out) {
         return switch (encoding) {

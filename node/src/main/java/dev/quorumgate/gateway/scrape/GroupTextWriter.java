@@ -17,15 +17,15 @@ public final class GroupTextWriter {
     /** Streams the group's metrics to {@code out} as they are rendered. Does not close the stream. */
     public static void write(Group group, OutputStream out) throws IOException {
         try (ResponseSink sink = new ResponseSink(out)) {
-            ByteBuilder text =
-                    ByteBuilder.draining(ScrapeOutput.PART_BYTES, part -> sink.append(part.array(), part.length()));
+            ByteBuilder buffer =
+                    ByteBuilder.withDrain(ScrapeOutput.CHUNK_BYTES, chunk -> sink.append(chunk.array(), chunk.length()));
             for (String name : group.familyNames()) {
                 MetricFamily family = group.metrics(name);
                 FamilyMetadata metadata = family.metadata();
-                TextDialect.PROMETHEUS.appendHeader(text, name, metadata.help(), metadata.unit(), metadata.type());
-                new TextEncoder(text, name, TextDialect.PROMETHEUS).append(family);
+                TextDialect.PROMETHEUS.appendHeader(buffer, name, metadata.help(), metadata.unit(), metadata.type());
+                new TextEncoder(buffer, name, TextDialect.PROMETHEUS).append(family);
             }
-            text.drain();
+            buffer.drain();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -18,9 +18,9 @@ final class GzipSink extends CompressingSink {
     private static final byte[] LAST_BLOCK = {3, 0};
 
     private final Deflater deflater;
-    private byte[] context = DeflateChunk.NO_CONTEXT;
+    private byte[] dictionary = DeflateChunk.NO_DICTIONARY;
     private int crc;
-    private long plainLength;
+    private long uncompressedLength;
 
     GzipSink(OutputStream out) throws IOException {
         super(out);
@@ -29,29 +29,29 @@ final class GzipSink extends CompressingSink {
     }
 
     @Override
-    boolean canAppend(EncodedChunk piece) {
-        return !(piece instanceof DeflateChunk deflated)
-                || deflated.canFollow(hasCollected() ? DeflateChunk.NO_CONTEXT : context);
+    boolean canAppend(EncodedChunk chunk) {
+        return !(chunk instanceof DeflateChunk deflated)
+                || deflated.canFollow(hasBufferedData() ? DeflateChunk.NO_DICTIONARY : dictionary);
     }
 
     @Override
-    EncodedChunk compress(ByteBuilder part) {
-        return DeflateChunk.of(part.array(), part.length(), context, deflater);
+    EncodedChunk compress(ByteBuilder data) {
+        return DeflateChunk.compress(data.array(), data.length(), dictionary, deflater);
     }
 
     @Override
-    void writeCompressed(EncodedChunk piece) {
-        DeflateChunk deflated = (DeflateChunk) piece;
-        write(deflated.compressed(), deflated.compressed().length);
-        context = deflated.ending();
-        crc = deflated.crcAfter(crc);
-        plainLength += deflated.plainLength();
+    void writeCompressed(EncodedChunk chunk) {
+        DeflateChunk deflated = (DeflateChunk) chunk;
+        write(deflated.compressedBytes(), deflated.compressedBytes().length);
+        dictionary = deflated.trailingBytes();
+        crc = deflated.combineCrc(crc);
+        uncompressedLength += deflated.uncompressedLength();
     }
 
     @Override
-    void writeCollected(ByteBuilder part) {
-        super.writeCollected(part);
-        context = DeflateChunk.NO_CONTEXT; // buffered data may include node metrics, which change with every scrape
+    void writeBuffered(ByteBuilder data) {
+        super.writeBuffered(data);
+        dictionary = DeflateChunk.NO_DICTIONARY; // buffered data may include node metrics, which change with every scrape
     }
 
     @Override
@@ -61,7 +61,7 @@ final class GzipSink extends CompressingSink {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(LAST_BLOCK)
                 .putInt(crc)
-                .putInt((int) plainLength)
+                .putInt((int) uncompressedLength)
                 .array();
         write(trailer, trailer.length);
     }

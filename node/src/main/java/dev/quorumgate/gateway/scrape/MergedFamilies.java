@@ -34,56 +34,56 @@ final class MergedFamilies {
     private final StateView view;
     private final ScrapeBlocks blocks;
     private final Escaping escaping;
-    private final NavigableMap<String, MetricFamily> own = new TreeMap<>(CodePointOrder.INSTANCE);
+    private final NavigableMap<String, MetricFamily> nodeFamiliesByName = new TreeMap<>(CodePointOrder.INSTANCE);
 
     /** The positions of the families that are omitted because their escaped names collide with other families. */
-    private final BitSet displaced = new BitSet();
+    private final BitSet collidingPositions = new BitSet();
 
-    private final int hiddenOwnFamilies;
+    private final int hiddenNodeFamilies;
     private boolean areNamesAllowedInOpenMetrics = true;
     private boolean losesCounterTypes;
-    private final boolean needsText;
+    private final boolean needsTextFallback;
 
-    MergedFamilies(StateView view, Collection<MetricFamily> ownFamilies, ExpositionFormat format, ScrapeCache cache) {
+    MergedFamilies(StateView view, Collection<MetricFamily> nodeFamilies, ExpositionFormat format, ScrapeCache cache) {
         this.view = view;
         this.blocks = new ScrapeBlocks(view, cache);
         this.escaping = format.escaping();
-        for (MetricFamily family : ownFamilies) {
-            if (pushed(family.name())
-                    .filter(pushed -> !family.type().fits(pushed.type()))
+        for (MetricFamily family : nodeFamilies) {
+            if (findPushedFamily(family.name())
+                    .filter(pushed -> !family.type().isCompatibleWith(pushed.type()))
                     .isEmpty()) {
-                own.put(family.name(), family);
+                nodeFamiliesByName.put(family.name(), family);
             }
         }
-        hiddenOwnFamilies = ownFamilies.size() - own.size();
+        hiddenNodeFamilies = nodeFamilies.size() - nodeFamiliesByName.size();
         boolean isOpenMetrics = format.encoding() == ExpositionFormat.Encoding.OPENMETRICS;
-        if (hasForeignNames()) {
-            HashedKeys.use(escapedNames -> checkNames(Optional.of(escapedNames), isOpenMetrics));
+        if (hasNamesToEscape()) {
+            HashedKeys.withExclusiveSet(escapedNames -> checkNames(Optional.of(escapedNames), isOpenMetrics));
         } else {
             checkNames(Optional.empty(), isOpenMetrics);
         }
-        needsText = isOpenMetrics
+        needsTextFallback = isOpenMetrics
                 && (!areNamesAllowedInOpenMetrics
-                        || (format.hasTextAlternative() && isBetterAsText())
+                        || (format.hasTextAlternative() && shouldPreferTextFormat())
                         || anyMatch(family -> !family.isAllowedInOpenMetrics()));
     }
 
     /** Returns whether the response falls back from OpenMetrics to the text format. */
-    boolean needsText() {
-        return needsText;
+    boolean needsTextFallback() {
+        return needsTextFallback;
     }
 
     /**
      * Returns whether the text format loses less than OpenMetrics. Only text keeps the type of every counter, but only
      * OpenMetrics has exemplars, which take precedence.
      */
-    private boolean isBetterAsText() {
+    private boolean shouldPreferTextFormat() {
         return losesCounterTypes && !anyMatch(ExposedFamily::hasExemplars);
     }
 
-    private boolean anyMatch(Predicate<ExposedFamily> test) {
+    private boolean anyMatch(Predicate<ExposedFamily> predicate) {
         boolean[] found = {false};
-        forEach(family -> found[0] = found[0] || test.test(family));
+        forEach(family -> found[0] = found[0] || predicate.test(family));
         return found[0];
     }
 
@@ -92,59 +92,59 @@ final class MergedFamilies {
      * name and a different type. A pushed family is omitted if its escaped name collides with another family or its
      * samples.
      */
-    int hiddenFamilies() {
-        return hiddenOwnFamilies + displaced.cardinality();
+    int hiddenFamilyCount() {
+        return hiddenNodeFamilies + collidingPositions.cardinality();
     }
 
     /** Visits the families to expose, in order of their unescaped names. */
     void forEach(Consumer<ExposedFamily> action) {
-        forEachMerged((family, position) -> {
-            if (!displaced.get(position)) {
+        forEachIncludingColliding((family, position) -> {
+            if (!collidingPositions.get(position)) {
                 action.accept(family);
             }
         });
     }
 
-    private void forEachMerged(ObjIntConsumer<ExposedFamily> action) {
-        Deque<MetricFamily> ownLeft = new ArrayDeque<>(own.values());
+    private void forEachIncludingColliding(ObjIntConsumer<ExposedFamily> action) {
+        Deque<MetricFamily> pendingNodeFamilies = new ArrayDeque<>(nodeFamiliesByName.values());
         int position = 0;
         for (Leaf<String, FamilyIndexEntry> leaf : view.byName()) {
             for (int i = 0; i < leaf.size(); i++) {
                 String name = leaf.key(i);
-                if (!blocks.hasAny(leaf.value(i))) {
+                if (!blocks.isExposed(leaf.value(i))) {
                     continue;
                 }
-                while (!ownLeft.isEmpty()
-                        && CodePointOrder.INSTANCE.compare(ownLeft.element().name(), name) < 0) {
-                    action.accept(alone(ownLeft.remove()), position++);
+                while (!pendingNodeFamilies.isEmpty()
+                        && CodePointOrder.INSTANCE.compare(pendingNodeFamilies.element().name(), name) < 0) {
+                    action.accept(exposeNodeFamily(pendingNodeFamilies.remove()), position++);
                 }
-                Optional<MetricFamily> same =
-                        !ownLeft.isEmpty() && ownLeft.element().name().equals(name)
-                                ? Optional.of(ownLeft.remove())
+                Optional<MetricFamily> nodeFamily =
+                        !pendingNodeFamilies.isEmpty() && pendingNodeFamilies.element().name().equals(name)
+                                ? Optional.of(pendingNodeFamilies.remove())
                                 : Optional.empty();
                 action.accept(
-                        new ExposedFamily(escaping.metricName(name), same, Optional.of(leaf.value(i)), blocks),
+                        new ExposedFamily(escaping.escapeMetricName(name), nodeFamily, Optional.of(leaf.value(i)), blocks),
                         position++);
             }
         }
-        for (MetricFamily family : ownLeft) {
-            action.accept(alone(family), position++);
+        for (MetricFamily family : pendingNodeFamilies) {
+            action.accept(exposeNodeFamily(family), position++);
         }
     }
 
-    private ExposedFamily alone(MetricFamily family) {
+    private ExposedFamily exposeNodeFamily(MetricFamily family) {
         return new ExposedFamily(family.name(), Optional.of(family), Optional.empty(), blocks);
     }
 
-    private Optional<FamilyIndexEntry> pushed(String name) {
-        return Optional.ofNullable(view.byName().get(name)).filter(blocks::hasAny);
+    private Optional<FamilyIndexEntry> findPushedFamily(String name) {
+        return Optional.ofNullable(view.byName().get(name)).filter(blocks::isExposed);
     }
 
-    private boolean hasForeignNames() {
+    private boolean hasNamesToEscape() {
         if (escaping != Escaping.ALLOW_UTF8) {
             for (Leaf<String, FamilyIndexEntry> leaf : view.byName()) {
                 for (int i = 0; i < leaf.size(); i++) {
-                    if (!escaping.metricName(leaf.key(i)).equals(leaf.key(i))) {
+                    if (!escaping.escapeMetricName(leaf.key(i)).equals(leaf.key(i))) {
                         return true;
                     }
                 }
@@ -158,34 +158,34 @@ final class MergedFamilies {
      * a name that needs no escaping wins, and otherwise the first name in scrape order.
      */
     private void checkNames(Optional<HashedKeys> escapedNames, boolean isOpenMetrics) {
-        OpenMetricsRules.Types types =
-                name -> plainType(name).or(() -> escapedNames.flatMap(taken -> escapedType(taken, name)));
-        escapedNames.ifPresent(taken -> forEachMerged((family, position) -> {
-            if (family.isRenamed() && family.sharesSampleName(types)) {
-                displaced.set(position);
-            } else if (family.isRenamed()) {
-                taken.add(key(family.name(), family.type()));
+        OpenMetricsRules.TypeLookup types =
+                name -> findTypeByUnescapedName(name).or(() -> escapedNames.flatMap(takenNames -> findTypeByEscapedName(takenNames, name)));
+        escapedNames.ifPresent(takenNames -> forEachIncludingColliding((family, position) -> {
+            if (family.isNameEscaped() && family.hasNameCollision(types)) {
+                collidingPositions.set(position);
+            } else if (family.isNameEscaped()) {
+                takenNames.add(hashNameAndType(family.name(), family.type()));
             }
         }));
         if (isOpenMetrics) {
             forEach(family -> {
-                areNamesAllowedInOpenMetrics &= OpenMetricsRules.allowName(family.name(), family.type(), types);
+                areNamesAllowedInOpenMetrics &= OpenMetricsRules.isNameAllowed(family.name(), family.type(), types);
                 losesCounterTypes |= OpenMetricsRules.losesCounterType(family.name(), family.type());
             });
         }
     }
 
-    private Optional<MetricType> plainType(String name) {
-        return Optional.ofNullable(own.get(name))
+    private Optional<MetricType> findTypeByUnescapedName(String name) {
+        return Optional.ofNullable(nodeFamiliesByName.get(name))
                 .map(MetricFamily::type)
-                .or(() -> pushed(name).map(FamilyIndexEntry::type));
+                .or(() -> findPushedFamily(name).map(FamilyIndexEntry::type));
     }
 
-    private static Optional<MetricType> escapedType(HashedKeys taken, String name) {
-        return TYPES.stream().filter(type -> taken.contains(key(name, type))).findAny();
+    private static Optional<MetricType> findTypeByEscapedName(HashedKeys takenNames, String name) {
+        return TYPES.stream().filter(type -> takenNames.contains(hashNameAndType(name, type))).findAny();
     }
 
-    private static long key(String name, MetricType type) {
+    private static long hashNameAndType(String name, MetricType type) {
         return Hash64.mix(Hash64.of(name), type.number());
     }
 }

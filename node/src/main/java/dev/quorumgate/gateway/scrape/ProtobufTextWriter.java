@@ -16,7 +16,7 @@ final class ProtobufTextWriter implements FamilyWriter {
     }
 
     @Override
-    public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
         MetricType type = family.type();
         encoder.appendHeader(family.name(), family.help(), family.unit(), type);
         return metrics -> encoder.appendMetrics(metrics, type);
@@ -24,11 +24,11 @@ final class ProtobufTextWriter implements FamilyWriter {
 
     @Override
     public void endFamily() {
-        encoder.appendEnd();
+        encoder.endFamily();
     }
 
     @Override
-    public void end() {
+    public void endResponse() {
         // This format has no response trailer.
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /** Writes metric families in the delimited protobuf format, which prefixes each family with its length. */
 record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
     @Override
-    public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
         MetricType type = family.type();
         ProtobufEncoder.appendHeader(
                 out, family.name(), family.help(), family.unit(), type, protobufLength.getAsLong());
@@ -23,7 +23,7 @@ record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
     }
 
     @Override
-    public void end() {
+    public void endResponse() {
         // This format has no response trailer.
     }
 }

@@ -22,19 +22,19 @@ class ResponseSink implements AutoCloseable {
     }
 
     /** Encodes the data as a cacheable chunk that is valid at the current end of the stream. */
-    EncodedChunk pieceOf(ByteBuilder part) {
-        return new EncodedChunk.Plain(part.toByteArray());
+    EncodedChunk encodeChunk(ByteBuilder data) {
+        return new EncodedChunk.Uncompressed(data.toByteArray());
     }
 
     /**
      * Returns whether a cached chunk, encoded by a sink of the same type, is valid at the current end of the stream.
      */
-    boolean canAppend(EncodedChunk piece) {
+    boolean canAppend(EncodedChunk chunk) {
         return true;
     }
 
-    void append(EncodedChunk piece) {
-        byte[] bytes = ((EncodedChunk.Plain) piece).bytes();
+    void append(EncodedChunk chunk) {
+        byte[] bytes = ((EncodedChunk.Uncompressed) chunk).bytes();
         append(bytes, bytes.length);
     }
 

@@ -21,23 +21,23 @@ import java.util.function.Consumer;
  * <p>Uncached data is streamed as it is rendered, so memory usage does not depend on the size of a group or a block.
  */
 public final class Scrape {
-    private final MergedFamilies exposure;
+    private final MergedFamilies families;
     private final ExpositionFormat format;
     private final ScrapeCache cache;
-    private final boolean isOfAllGroups;
+    private final boolean coversAllGroups;
     private int familiesWithDroppedSeries;
 
     /**
      * Prepares a scrape response for a state view.
      *
-     * @param ownFamilies the node's own metric families, with unique names
-     * @param wanted the format that the scraper requested
+     * @param nodeFamilies the node's own metric families, with unique names
+     * @param requestedFormat the format that the scraper requested
      */
-    public Scrape(StateView groups, Collection<MetricFamily> ownFamilies, ExpositionFormat wanted, ScrapeCache cache) {
+    public Scrape(StateView view, Collection<MetricFamily> nodeFamilies, ExpositionFormat requestedFormat, ScrapeCache cache) {
         this.cache = cache;
-        this.isOfAllGroups = !groups.isPartial();
-        this.exposure = new MergedFamilies(groups, ownFamilies, wanted, cache);
-        this.format = exposure.needsText() ? wanted.asText() : wanted;
+        this.coversAllGroups = !view.isFiltered();
+        this.families = new MergedFamilies(view, nodeFamilies, requestedFormat, cache);
+        this.format = families.needsTextFallback() ? requestedFormat.asText() : requestedFormat;
     }
 
     /** Returns the actual response format, which may be text even if OpenMetrics was requested. */
@@ -48,37 +48,37 @@ public final class Scrape {
     /** Writes the response body. Does not close the stream. */
     public void write(Compression compression, OutputStream out) throws IOException {
         familiesWithDroppedSeries = 0;
-        ScrapeCache.Form form = new ScrapeCache.Form(format.encoding(), compression);
-        long number = cache.begin(form);
-        try (ResponseSink sink = compression.sink(out)) {
-            ScrapeOutput output = new ScrapeOutput(sink, form);
+        ScrapeCache.Variant variant = new ScrapeCache.Variant(format.encoding(), compression);
+        long scrapeNumber = cache.recordScrapeStart(variant);
+        try (ResponseSink sink = compression.newSink(out)) {
+            ScrapeOutput output = new ScrapeOutput(sink, variant);
             FamilyWriter writer = FamilyWriter.of(format.encoding(), output.buffer());
-            exposure.forEach(family -> write(family, writer, output));
-            writer.end();
+            families.forEach(family -> writeFamily(family, writer, output));
+            writer.endResponse();
             output.buffer().drain();
             sink.finish();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        cache.sweep(number, isOfAllGroups);
+        cache.evictUnused(scrapeNumber, coversAllGroups);
     }
 
     /** Returns the number of families that the last {@link #write} omitted, completely or in part. */
-    public int hiddenFamilies() {
-        return exposure.hiddenFamilies() + familiesWithDroppedSeries;
+    public int hiddenFamilyCount() {
+        return families.hiddenFamilyCount() + familiesWithDroppedSeries;
     }
 
-    private void write(ExposedFamily family, FamilyWriter writer, ScrapeOutput output) {
-        if (format.escaping() != Escaping.ALLOW_UTF8 && family.hasForeignLabels()) {
-            writeEscaped(family, writer);
+    private void writeFamily(ExposedFamily family, FamilyWriter writer, ScrapeOutput output) {
+        if (format.escaping() != Escaping.ALLOW_UTF8 && family.hasNonLegacyLabels()) {
+            writeEscapedFamily(family, writer);
             return;
         }
-        Consumer<MetricFamily> metrics = writer.begin(family, family::protobufLength);
-        if (family.isRenamed()) {
-            family.forEachPart(metrics); // cached lines have the unescaped name
+        Consumer<MetricFamily> metricWriter = writer.startFamily(family, family::protobufLength);
+        if (family.isNameEscaped()) {
+            family.forEachSourceFamily(metricWriter); // cached lines have the unescaped name
         } else {
-            family.own().ifPresent(metrics);
-            family.forEachBlock(block -> output.sendBlock(block.cached(), () -> block.forEach(metrics)));
+            family.nodeFamily().ifPresent(metricWriter);
+            family.forEachBlock(block -> output.sendBlock(block.cacheEntry(), () -> block.forEach(metricWriter)));
         }
         writer.endFamily();
     }
@@ -87,11 +87,11 @@ public final class Scrape {
      * Writes a family with escaped label names. The output is not cached, because collisions between escaped series
      * depend on all groups. Few scrapers request escaping.
      */
-    private void writeEscaped(ExposedFamily family, FamilyWriter writer) {
-        FamilyEscaper escaper = new FamilyEscaper(family::forEachPart, format.escaping());
+    private void writeEscapedFamily(ExposedFamily family, FamilyWriter writer) {
+        FamilyEscaper escaper = new FamilyEscaper(family::forEachSourceFamily, format.escaping());
         familiesWithDroppedSeries += escaper.hasDroppedSeries() ? 1 : 0;
         if (escaper.hasSeries()) {
-            escaper.forEachEscaped(writer.begin(family, () -> {
+            escaper.forEachEscaped(writer.startFamily(family, () -> {
                 long[] sum = {0};
                 escaper.forEachEscaped(series -> sum[0] += series.byteCount());
                 return sum[0];

@@ -26,7 +26,7 @@ final class ScrapeBlock {
     private final MetricType type;
     private final Leaf<GroupingKey, Integer> leaf;
     private final ScrapeCache cache;
-    private final boolean isViewPartial;
+    private final boolean isViewFiltered;
     private @Nullable List<Group> groups;
     private ScrapeCache.@Nullable Entry entry;
 
@@ -37,13 +37,13 @@ final class ScrapeBlock {
      */
     ScrapeBlock(
             StateView view,
-            boolean isViewPartial,
+            boolean isViewFiltered,
             String name,
             MetricType type,
             Leaf<GroupingKey, Integer> leaf,
             ScrapeCache cache) {
         this.view = view;
-        this.isViewPartial = isViewPartial;
+        this.isViewFiltered = isViewFiltered;
         this.name = name;
         this.type = type;
         this.leaf = leaf;
@@ -52,22 +52,22 @@ final class ScrapeBlock {
 
     /** Returns whether the state view, which may be filtered, contains any of this block's groups. */
     boolean isInView() {
-        if (!isViewPartial) {
+        if (!isViewFiltered) {
             return true;
         }
-        GroupingKey first = view.byKey().ceilingKey(leaf.key(0));
-        return first != null && first.compareTo(leaf.key(leaf.size() - 1)) <= 0 && !groups().isEmpty();
+        GroupingKey firstKey = view.byKey().ceilingKey(leaf.key(0));
+        return firstKey != null && firstKey.compareTo(leaf.key(leaf.size() - 1)) <= 0 && !groups().isEmpty();
     }
 
     /**
      * Returns the cache entry for this block's current values. The block is not cached if a filtered state view lacks
      * some of its groups.
      */
-    ScrapeCache.Entry cached() {
+    ScrapeCache.Entry cacheEntry() {
         if (entry == null) {
-            entry = isViewPartial && groups().size() < leaf.size()
-                    ? cache.none()
-                    : cache.entryFor(leaf, Hash64.mix(view.position().stateHash(), type.number()), this::fingerprint);
+            entry = isViewFiltered && groups().size() < leaf.size()
+                    ? cache.newUncachedEntry()
+                    : cache.entryFor(leaf, Hash64.mix(view.position().stateHash(), type.number()), this::computeFingerprint);
         }
         return entry;
     }
@@ -85,53 +85,53 @@ final class ScrapeBlock {
 
     /** Returns the protobuf size of this block's metrics, in bytes. */
     long protobufLength() {
-        if (cached().protobufLength < 0) {
+        if (cacheEntry().protobufLength < 0) {
             long[] sum = {0};
             forEach(family -> sum[0] += family.byteCount());
-            cached().protobufLength = sum[0];
+            cacheEntry().protobufLength = sum[0];
         }
-        return cached().protobufLength;
+        return cacheEntry().protobufLength;
     }
 
     /** Returns whether any label name is outside Prometheus's legacy character set, and so may need escaping. */
-    boolean hasForeignLabels() {
-        Boolean known = cached().hasForeignLabels;
-        if (known == null) {
+    boolean hasNonLegacyLabels() {
+        Boolean result = cacheEntry().hasNonLegacyLabels;
+        if (result == null) {
             MetricCursor cursor = new MetricCursor();
-            known = !allMatch(family -> !FamilyEscaper.hasForeignLabels(cursor.restart(family)));
-            cached().hasForeignLabels = known;
+            result = !allMatch(family -> !FamilyEscaper.hasNonLegacyLabels(cursor.reset(family)));
+            cacheEntry().hasNonLegacyLabels = result;
         }
-        return known;
+        return result;
     }
 
     /** Returns whether all of this block's values are valid in OpenMetrics. */
     boolean isAllowedInOpenMetrics() {
-        Boolean known = cached().isAllowedInOpenMetrics;
-        if (known == null) {
-            known = allMatch(family -> OpenMetricsRules.allowValues(family, type));
-            cached().isAllowedInOpenMetrics = known;
+        Boolean result = cacheEntry().isAllowedInOpenMetrics;
+        if (result == null) {
+            result = allMatch(family -> OpenMetricsRules.hasValidValues(family, type));
+            cacheEntry().isAllowedInOpenMetrics = result;
         }
-        return known;
+        return result;
     }
 
     /** Returns whether a metric has an exemplar that is valid in OpenMetrics. */
     boolean hasExemplars() {
-        Boolean known = cached().hasExemplars;
-        if (known == null) {
-            known = !allMatch(family -> !OpenMetricsRules.hasExemplars(family));
-            cached().hasExemplars = known;
+        Boolean result = cacheEntry().hasExemplars;
+        if (result == null) {
+            result = !allMatch(family -> !OpenMetricsRules.hasExemplars(family));
+            cacheEntry().hasExemplars = result;
         }
-        return known;
+        return result;
     }
 
     /** Returns whether all exposed families in this block match the predicate. Decodes one family at a time. */
-    private boolean allMatch(Predicate<MetricFamily> test) {
+    private boolean allMatch(Predicate<MetricFamily> predicate) {
         int position = 0;
         for (Group group : groups()) {
-            while (isViewPartial && !leaf.key(position).equals(group.key())) {
+            while (isViewFiltered && !leaf.key(position).equals(group.key())) {
                 position++;
             }
-            if (leaf.value(position++) == 0 && !test.test(group.metrics(name))) {
+            if (leaf.value(position++) == 0 && !predicate.test(group.metrics(name))) {
                 return false;
             }
         }
@@ -140,23 +140,23 @@ final class ScrapeBlock {
 
     private List<Group> groups() {
         if (groups == null) {
-            groups = isViewPartial ? groupsInPartialView() : view.byKey().valuesFor(leaf);
+            groups = isViewFiltered ? findVisibleGroups() : view.byKey().valuesFor(leaf);
         }
         return groups;
     }
 
-    private List<Group> groupsInPartialView() {
-        List<Group> found = new ArrayList<>(leaf.size());
+    private List<Group> findVisibleGroups() {
+        List<Group> visibleGroups = new ArrayList<>(leaf.size());
         for (int i = 0; i < leaf.size(); i++) {
             Group group = view.byKey().get(leaf.key(i));
             if (group != null) {
-                found.add(group);
+                visibleGroups.add(group);
             }
         }
-        return found;
+        return visibleGroups;
     }
 
-    private long fingerprint() {
+    private long computeFingerprint() {
         long hash = type.number();
         for (Group group : groups()) {
             hash = Hash64.mix(hash, group.fingerprint(name));

@@ -10,18 +10,18 @@ import java.util.function.Predicate;
 /** Splits the metric families of a state view into {@link ScrapeBlock}s. Each block exists only while it is visited. */
 final class ScrapeBlocks {
     private final StateView view;
-    private final boolean isViewPartial;
+    private final boolean isViewFiltered;
     private final ScrapeCache cache;
 
     ScrapeBlocks(StateView view, ScrapeCache cache) {
         this.view = view;
-        this.isViewPartial = view.isPartial();
+        this.isViewFiltered = view.isFiltered();
         this.cache = cache;
     }
 
     /** Returns whether the family is exposed for any group in the state view. */
-    boolean hasAny(FamilyIndexEntry family) {
-        return !family.isWithheld() && !(isViewPartial && allMatch(family, family.type(), block -> false));
+    boolean isExposed(FamilyIndexEntry family) {
+        return !family.isWithheld() && !(isViewFiltered && allMatch(family, family.type(), block -> false));
     }
 
     /**
@@ -30,11 +30,11 @@ final class ScrapeBlocks {
      *
      * @param type the metric type to expose
      */
-    boolean allMatch(FamilyIndexEntry family, MetricType type, Predicate<ScrapeBlock> test) {
-        for (FamilyIndexEntry.Holders holders : family.exposed()) {
+    boolean allMatch(FamilyIndexEntry family, MetricType type, Predicate<ScrapeBlock> predicate) {
+        for (FamilyIndexEntry.TypedGroups holders : family.exposedGroups()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
-                ScrapeBlock block = new ScrapeBlock(view, isViewPartial, family.name(), type, leaf, cache);
-                if (block.isInView() && !test.test(block)) {
+                ScrapeBlock block = new ScrapeBlock(view, isViewFiltered, family.name(), type, leaf, cache);
+                if (block.isInView() && !predicate.test(block)) {
                     return false;
                 }
             }

@@ -24,14 +24,14 @@ public final class ScrapeCache {
     static final int UNUSED_SCRAPES_MAX = 100;
 
     private final long budget;
-    private final Map<Form, Long> lastScrapeOfForm = new HashMap<>();
+    private final Map<Variant, Long> lastScrapeByVariant = new HashMap<>();
     private Map<Leaf<?, ?>, Entry> entries = new HashMap<>();
     private long limit;
     private long bytes;
-    private long scrapes;
+    private long scrapeCount;
 
     /** A combination of exposition encoding and compression. Each combination is cached separately. */
-    record Form(ExpositionFormat.Encoding encoding, Compression compression) {}
+    record Variant(ExpositionFormat.Encoding encoding, Compression compression) {}
 
     /** Creates a cache that uses at most {@code budget} bytes. */
     public ScrapeCache(long budget) {
@@ -40,49 +40,49 @@ public final class ScrapeCache {
     }
 
     /** Returns the estimated heap size of the cache. */
-    public synchronized long bytes() {
+    public synchronized long heapBytes() {
         return bytes;
     }
 
     /** Limits further growth of the cache to the given number of bytes, within the overall budget. */
-    public synchronized void limitGrowth(long room) {
-        limit = Math.min(budget, bytes + room);
+    public synchronized void limitGrowth(long headroomBytes) {
+        limit = Math.min(budget, bytes + headroomBytes);
     }
 
     /** Evicts all entries, and suspends caching until {@link #limitGrowth} is called. */
-    public synchronized void giveWay() {
-        entries.values().forEach(Entry::drop);
+    public synchronized void clearAndSuspend() {
+        entries.values().forEach(Entry::evict);
         entries = new HashMap<>();
         limit = 0;
     }
 
     /** Records the start of a scrape, and returns its sequence number. */
-    synchronized long begin(Form form) {
-        lastScrapeOfForm.put(form, ++scrapes);
-        return scrapes;
+    synchronized long recordScrapeStart(Variant variant) {
+        lastScrapeByVariant.put(variant, ++scrapeCount);
+        return scrapeCount;
     }
 
     /**
      * Evicts unused cache entries after a scrape has completed.
      *
-     * @param isOfAllGroups true if the scrape was unfiltered, and so has visited every existing block
+     * @param coversAllGroups true if the scrape was unfiltered, and so has visited every existing block
      */
-    synchronized void sweep(long scrape, boolean isOfAllGroups) {
-        long recent = scrapes - UNUSED_SCRAPES_MAX;
-        long oldestKept = isOfAllGroups ? scrape : recent;
+    synchronized void evictUnused(long scrapeNumber, boolean coversAllGroups) {
+        long unusedCutoff = scrapeCount - UNUSED_SCRAPES_MAX;
+        long oldestKept = coversAllGroups ? scrapeNumber : unusedCutoff;
         entries.values().removeIf(entry -> {
             if (entry.lastScrape < oldestKept) {
-                entry.drop();
+                entry.evict();
             }
-            return !entry.isKept;
+            return !entry.isCached;
         });
-        if (lastScrapeOfForm.values().removeIf(last -> last < recent)) {
-            entries.values().forEach(Entry::dropUnusedForms);
+        if (lastScrapeByVariant.values().removeIf(last -> last < unusedCutoff)) {
+            entries.values().forEach(Entry::evictUnusedVariants);
         }
     }
 
     /** Returns a placeholder entry that is not in the cache and stores no chunks. */
-    Entry none() {
+    Entry newUncachedEntry() {
         return new Entry(0);
     }
 
@@ -95,50 +95,50 @@ public final class ScrapeCache {
      */
     Entry entryFor(Leaf<?, ?> leaf, long version, LongSupplier fingerprint) {
         synchronized (this) {
-            Entry known = entries.get(leaf);
-            if (known == null && bytes + ENTRY_BYTES > limit) {
-                return none();
+            Entry existing = entries.get(leaf);
+            if (existing == null && bytes + ENTRY_BYTES > limit) {
+                return newUncachedEntry();
             }
-            if (known != null && known.version == version) {
-                known.lastScrape = scrapes;
-                return known;
+            if (existing != null && existing.version == version) {
+                existing.lastScrape = scrapeCount;
+                return existing;
             }
         }
-        return compared(leaf, version, fingerprint.getAsLong());
+        return revalidateEntry(leaf, version, fingerprint.getAsLong());
     }
 
-    private synchronized Entry compared(Leaf<?, ?> leaf, long version, long fingerprint) {
+    private synchronized Entry revalidateEntry(Leaf<?, ?> leaf, long version, long fingerprint) {
         Entry entry = entries.get(leaf);
         if (entry == null || entry.fingerprint != fingerprint) {
             Entry outdated = entry;
             entry = new Entry(fingerprint);
             if (outdated != null) {
-                entry.hasForeignLabels = outdated.hasForeignLabels; // a label change would have replaced the leaf
-                outdated.drop();
+                entry.hasNonLegacyLabels = outdated.hasNonLegacyLabels; // a label change would have replaced the leaf
+                outdated.evict();
                 entries.remove(leaf);
             }
             if (bytes + ENTRY_BYTES <= limit) {
                 bytes += ENTRY_BYTES;
-                entry.isKept = true;
+                entry.isCached = true;
                 entries.put(leaf, entry);
             }
         }
         entry.version = version;
-        entry.lastScrape = scrapes;
+        entry.lastScrape = scrapeCount;
         return entry;
     }
 
     /** The cached chunks of a block, for one encoding and compression. May hold only a prefix of the block. */
-    private static final class Pieces {
-        private final Form form;
+    private static final class CachedChunks {
+        private final Variant variant;
         private final List<EncodedChunk> list = new ArrayList<>(1);
         private boolean isComplete;
 
-        Pieces(Form form) {
-            this.form = form;
+        CachedChunks(Variant variant) {
+            this.variant = variant;
         }
 
-        long bytes() {
+        long heapBytes() {
             return list.stream().mapToLong(EncodedChunk::heapBytes).sum();
         }
     }
@@ -148,16 +148,16 @@ public final class ScrapeCache {
      * non-volatile fields.
      */
     final class Entry {
-        volatile @Nullable Boolean hasForeignLabels;
+        volatile @Nullable Boolean hasNonLegacyLabels;
         volatile @Nullable Boolean isAllowedInOpenMetrics;
         volatile @Nullable Boolean hasExemplars;
         volatile long protobufLength = -1;
 
         private final long fingerprint;
-        private final List<Pieces> forms = new ArrayList<>(1);
+        private final List<CachedChunks> variants = new ArrayList<>(1);
         private long version;
         private long lastScrape;
-        private boolean isKept;
+        private boolean isCached;
 
         private Entry(long fingerprint) {
             this.fingerprint = fingerprint;
@@ -165,78 +165,78 @@ public final class ScrapeCache {
 
         /** Returns the chunk at the given position in the block, or null if it is not cached. */
         @Nullable
-        EncodedChunk piece(Form form, int position) {
+        EncodedChunk findChunk(Variant variant, int position) {
             synchronized (ScrapeCache.this) {
-                Pieces pieces = find(form);
-                return pieces != null && position < pieces.list.size() ? pieces.list.get(position) : null;
+                CachedChunks chunks = findChunks(variant);
+                return chunks != null && position < chunks.list.size() ? chunks.list.get(position) : null;
             }
         }
 
         /** Returns whether the block is known to consist of exactly {@code count} chunks. */
-        boolean endsAfter(Form form, int count) {
+        boolean hasTotalChunkCount(Variant variant, int count) {
             synchronized (ScrapeCache.this) {
-                Pieces pieces = find(form);
-                return pieces != null && pieces.isComplete && pieces.list.size() == count;
+                CachedChunks chunks = findChunks(variant);
+                return chunks != null && chunks.isComplete && chunks.list.size() == count;
             }
         }
 
         /** Caches a chunk if it fits within the memory limit and all preceding chunks of the block are cached. */
-        void keep(Form form, int position, EncodedChunk piece) {
+        void cacheChunk(Variant variant, int position, EncodedChunk chunk) {
             synchronized (ScrapeCache.this) {
-                Pieces known = find(form);
-                Pieces pieces = known == null ? new Pieces(form) : known;
-                int count = pieces.list.size();
-                long more = piece.heapBytes()
-                        - (position < count ? pieces.list.get(position).heapBytes() : 0);
+                CachedChunks existing = findChunks(variant);
+                CachedChunks chunks = existing == null ? new CachedChunks(variant) : existing;
+                int count = chunks.list.size();
+                long addedBytes = chunk.heapBytes()
+                        - (position < count ? chunks.list.get(position).heapBytes() : 0);
                 // Uncompressed text is ten times as large, and must leave space for the compressed chunks that
                 // Prometheus requests.
-                long most = form.compression == Compression.IDENTITY ? Math.min(limit, budget / 2) : limit;
-                if (!isKept || position > count || bytes + more > most) {
+                long bytesMax = variant.compression == Compression.IDENTITY ? Math.min(limit, budget / 2) : limit;
+                if (!isCached || position > count || bytes + addedBytes > bytesMax) {
                     return;
                 }
-                bytes += more;
+                bytes += addedBytes;
                 if (position < count) {
-                    pieces.list.set(position, piece);
+                    chunks.list.set(position, chunk);
                 } else {
-                    pieces.list.add(piece);
+                    chunks.list.add(chunk);
                 }
-                if (known == null) {
-                    forms.add(pieces);
+                if (existing == null) {
+                    variants.add(chunks);
                 }
             }
         }
 
         /** Marks the block as completely cached, if all of its {@code count} chunks are in the cache. */
-        void end(Form form, int count) {
+        void markComplete(Variant variant, int count) {
             synchronized (ScrapeCache.this) {
-                Pieces pieces = find(form);
-                if (pieces != null && pieces.list.size() == count) {
-                    pieces.isComplete = true;
+                CachedChunks chunks = findChunks(variant);
+                if (chunks != null && chunks.list.size() == count) {
+                    chunks.isComplete = true;
                 }
             }
         }
 
-        private @Nullable Pieces find(Form form) {
-            for (Pieces pieces : forms) {
-                if (pieces.form.equals(form)) {
-                    return pieces;
+        private @Nullable CachedChunks findChunks(Variant variant) {
+            for (CachedChunks chunks : variants) {
+                if (chunks.variant.equals(variant)) {
+                    return chunks;
                 }
             }
             return null;
         }
 
-        private void dropUnusedForms() {
-            forms.removeIf(pieces -> {
-                boolean isUnused = !lastScrapeOfForm.containsKey(pieces.form);
-                bytes -= isUnused ? pieces.bytes() : 0;
+        private void evictUnusedVariants() {
+            variants.removeIf(chunks -> {
+                boolean isUnused = !lastScrapeByVariant.containsKey(chunks.variant);
+                bytes -= isUnused ? chunks.heapBytes() : 0;
                 return isUnused;
             });
         }
 
-        private void drop() {
-            bytes -= ENTRY_BYTES + forms.stream().mapToLong(Pieces::bytes).sum();
-            forms.clear();
-            isKept = false;
+        private void evict() {
+            bytes -= ENTRY_BYTES + variants.stream().mapToLong(CachedChunks::heapBytes).sum();
+            variants.clear();
+            isCached = false;
         }
     }
 }

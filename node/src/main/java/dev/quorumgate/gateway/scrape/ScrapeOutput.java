@@ -9,21 +9,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScrapeOutput {
     /** The maximum chunk size in bytes. It equals the deflate window, so larger chunks would hardly compress better. */
-    static final int PART_BYTES = 32 << 10;
+    static final int CHUNK_BYTES = 32 << 10;
 
     private final ResponseSink sink;
-    private final ScrapeCache.Form form;
-    private final ByteBuilder buffer = ByteBuilder.draining(PART_BYTES, this::send);
+    private final ScrapeCache.Variant variant;
+    private final ByteBuilder buffer = ByteBuilder.withDrain(CHUNK_BYTES, this::sendRenderedChunk);
 
     /** The cache entry of the block being rendered, or null between blocks. */
-    private ScrapeCache.@Nullable Entry block;
+    private ScrapeCache.@Nullable Entry currentEntry;
 
-    private int rendered;
-    private int sent;
+    private int renderedChunks;
+    private int sentChunks;
 
-    ScrapeOutput(ResponseSink sink, ScrapeCache.Form form) {
+    ScrapeOutput(ResponseSink sink, ScrapeCache.Variant variant) {
         this.sink = sink;
-        this.form = form;
+        this.variant = variant;
     }
 
     /** Returns the buffer into which the response is rendered. */
@@ -39,38 +39,38 @@ final class ScrapeOutput {
      */
     void sendBlock(ScrapeCache.Entry entry, Runnable render) {
         buffer.drain();
-        sent = 0;
-        while (sendKept(entry)) {
-            if (entry.endsAfter(form, sent)) {
+        sentChunks = 0;
+        while (trySendCachedChunk(entry)) {
+            if (entry.hasTotalChunkCount(variant, sentChunks)) {
                 return;
             }
         }
-        block = entry;
-        rendered = 0;
+        currentEntry = entry;
+        renderedChunks = 0;
         render.run();
         buffer.drain();
-        entry.end(form, rendered);
-        block = null;
+        entry.markComplete(variant, renderedChunks);
+        currentEntry = null;
     }
 
-    private boolean sendKept(ScrapeCache.Entry entry) {
-        EncodedChunk piece = entry.piece(form, sent);
-        if (piece == null || !sink.canAppend(piece)) {
+    private boolean trySendCachedChunk(ScrapeCache.Entry entry) {
+        EncodedChunk chunk = entry.findChunk(variant, sentChunks);
+        if (chunk == null || !sink.canAppend(chunk)) {
             return false;
         }
-        sink.append(piece);
-        sent++;
+        sink.append(chunk);
+        sentChunks++;
         return true;
     }
 
-    private void send(ByteBuilder part) {
-        ScrapeCache.Entry entry = block;
+    private void sendRenderedChunk(ByteBuilder data) {
+        ScrapeCache.Entry entry = currentEntry;
         if (entry == null) {
-            sink.append(part.array(), part.length());
-        } else if (rendered++ == sent && !sendKept(entry)) {
-            EncodedChunk piece = sink.pieceOf(part);
-            entry.keep(form, sent++, piece);
-            sink.append(piece);
+            sink.append(data.array(), data.length());
+        } else if (renderedChunks++ == sentChunks && !trySendCachedChunk(entry)) {
+            EncodedChunk chunk = sink.encodeChunk(data);
+            entry.cacheChunk(variant, sentChunks++, chunk);
+            sink.append(chunk);
         }
     }
 }

@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 /** Writes metric families in the Prometheus text format or in OpenMetrics. */
 record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter {
     @Override
-    public Consumer<MetricFamily> begin(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
         dialect.appendHeader(out, family.name(), family.help(), family.unit(), family.type());
         return new TextEncoder(out, family.name(), dialect)::append;
     }
 
     @Override
-    public void end() {
+    public void endResponse() {
         dialect.appendEnd(out);
     }
 

@@ -21,13 +21,13 @@ final class ZstdSink extends CompressingSink {
     }
 
     @Override
-    EncodedChunk compress(ByteBuilder part) {
-        return new EncodedChunk.Frame(compressor.compress(part.toByteArray()));
+    EncodedChunk compress(ByteBuilder data) {
+        return new EncodedChunk.ZstdFrame(compressor.compress(data.toByteArray()));
     }
 
     @Override
-    void writeCompressed(EncodedChunk piece) {
-        byte[] frame = ((EncodedChunk.Frame) piece).bytes();
+    void writeCompressed(EncodedChunk chunk) {
+        byte[] frame = ((EncodedChunk.ZstdFrame) chunk).bytes();
         write(frame, frame.length);
         hasFrame = true;
     }
@@ -37,7 +37,7 @@ final class ZstdSink extends CompressingSink {
     void finish() {
         super.finish();
         if (!hasFrame) {
-            writeCompressed(new EncodedChunk.Frame(compressor.compress(new byte[0])));
+            writeCompressed(new EncodedChunk.ZstdFrame(compressor.compress(new byte[0])));
         }
     }
 

@@ -26,33 +26,33 @@ final class AlarmMetrics {
                                 + " diverged, clock_skew, slow_disk, bad_config, no_leader, two_leaders or impaired. 'quorumgate alarm list' says what to do.")
                 .labelNames("kind", "member")
                 .callback(callback ->
-                        alarms.get().forEach(alarm -> callback.call(1, label(alarm.kind()), alarm.member())))
+                        alarms.get().forEach(alarm -> callback.call(1, toLabelValue(alarm.kind()), alarm.member())))
                 .register(registry);
-        gauge(
+        registerDiskGauge(
                 "quorumgate_storage_free_bytes",
                 "Free space on the disk of --storage.path.",
                 disk,
                 NodeReport.Disk::freeBytes);
-        gauge(
+        registerDiskGauge(
                 "quorumgate_storage_reserve_bytes",
                 "Disk space to keep free: --storage.reserve.",
                 disk,
                 NodeReport.Disk::reserveBytes);
     }
 
-    private void gauge(
+    private void registerDiskGauge(
             String name,
             String help,
             Supplier<Optional<NodeReport.Disk>> disk,
-            ToLongFunction<NodeReport.Disk> figure) {
+            ToLongFunction<NodeReport.Disk> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(callback -> disk.get().ifPresent(now -> callback.call((double) figure.applyAsLong(now))))
+                .callback(callback -> disk.get().ifPresent(usage -> callback.call((double) value.applyAsLong(usage))))
                 .register(registry);
     }
 
-    private static String label(Alarm.Kind kind) {
+    private static String toLabelValue(Alarm.Kind kind) {
         return switch (kind) {
             case NOSPACE -> "no_space";
             case NOMEMORY -> "no_memory";

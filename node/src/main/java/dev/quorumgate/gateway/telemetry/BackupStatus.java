@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The status of a node's scheduled backups.
  *
- * @param newest the newest backup file, or empty if there is none
+ * @param newestFile the newest backup file, or empty if there is none
  * @param problem why the node currently cannot take backups, or empty if it can
  */
-public record BackupStatus(Path directory, Duration interval, Optional<Path> newest, Optional<String> problem) {}
+public record BackupStatus(Path directory, Duration interval, Optional<Path> newestFile, Optional<String> problem) {}

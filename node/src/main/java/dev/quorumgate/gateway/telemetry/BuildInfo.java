@@ -42,7 +42,7 @@ public record BuildInfo(String version, String branch, String revision) {
     }
 
     /** Returns the output of {@code --version}, in the format of the Pushgateway. */
-    public String text() {
+    public String formatVersionOutput() {
         return """
                 quorumgate, version %s (branch: %s, revision: %s)
                   build user:       %s

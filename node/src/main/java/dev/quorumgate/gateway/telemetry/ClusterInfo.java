@@ -15,19 +15,19 @@ import java.util.function.Supplier;
  *
  * @param id the cluster ID, or an empty string while a joining node does not know it
  * @param isSingleNode true if this is a standalone node that no other machine can join
- * @param initial the members to show until the configuration in the Raft log is known
+ * @param initialMembers the members to show until the configuration in the Raft log is known
  * @param status the local Raft status, or empty during startup
  * @param statistics the replication statistics, or empty during startup
- * @param report this node's status report
+ * @param localReport this node's status report
  * @param pushesRefused true if, as far as this node knows, pushes are rejected because a disk is full
- * @param survey collects the status reports and refused pushes of all members within a second; never fails
+ * @param pollMembers collects the status reports and refused pushes of all members within a second; never fails
  */
 public record ClusterInfo(
         Supplier<String> id,
         BooleanSupplier isSingleNode,
-        ClusterConfiguration initial,
+        ClusterConfiguration initialMembers,
         Supplier<Optional<RaftStatus>> status,
         Supplier<Optional<ReplicationStatistics>> statistics,
-        Supplier<NodeReport> report,
+        Supplier<NodeReport> localReport,
         BooleanSupplier pushesRefused,
-        Supplier<CompletableFuture<ClusterView>> survey) {}
+        Supplier<CompletableFuture<ClusterView>> pollMembers) {}

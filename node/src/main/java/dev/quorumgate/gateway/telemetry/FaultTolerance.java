@@ -14,7 +14,7 @@ import java.util.Optional;
  * {@code quorumgate status} also queries the other members.
  */
 final class FaultTolerance {
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(10);
 
     private FaultTolerance() {}
 
@@ -22,16 +22,16 @@ final class FaultTolerance {
      * Returns how many more voters may fail before quorum is lost. The result is negative if quorum is already lost,
      * and empty if this node is not the leader.
      */
-    static Optional<Double> of(RaftStatus status, List<Follower> followers) {
+    static Optional<Double> compute(RaftStatus status, List<Follower> followers) {
         if (status.role() != RaftStatus.Role.LEADER) {
             return Optional.empty();
         }
         List<Member> voters = status.members().voters();
-        long lost = followers.stream()
-                .filter(follower -> follower.getSilenceMillis() > SILENCE_MAX.toMillis())
+        long failedVoters = followers.stream()
+                .filter(follower -> follower.getSilenceMillis() > UNRESPONSIVE_AFTER.toMillis())
                 .filter(follower -> status.members().isVoter(NodeId.of(follower.getPeerId())))
                 .count();
-        int majority = QuorumSafety.majorityOf(voters.size());
-        return Optional.of((double) (voters.size() - lost - majority));
+        int quorum = QuorumSafety.quorumSizeOf(voters.size());
+        return Optional.of((double) (voters.size() - failedVoters - quorum));
     }
 }

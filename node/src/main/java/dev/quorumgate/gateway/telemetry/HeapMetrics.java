@@ -10,19 +10,19 @@ import java.util.function.ToLongFunction;
 final class HeapMetrics {
     private HeapMetrics() {}
 
-    static void register(PrometheusRegistry registry, HeapUsage use, IntSupplier waitingPushes) {
-        byPart(
+    static void register(PrometheusRegistry registry, HeapUsage usage, IntSupplier waitingPushes) {
+        registerComponentGauge(
                 registry,
-                use,
+                usage,
                 "quorumgate_heap_used_bytes",
                 "Estimated heap usage of the groups, of each table, and of each request type.",
-                holder -> holder.usedBytes().getAsLong());
-        byPart(
+                component -> component.usedBytes().getAsLong());
+        registerComponentGauge(
                 registry,
-                use,
+                usage,
                 "quorumgate_heap_share_bytes",
                 "Heap budget of each part. The groups may also use what the other parts leave free. The budgets for trash, senders and keys depend on the flags and on the smallest member's heap.",
-                HeapUsage.Holder::shareBytes);
+                HeapUsage.ComponentUsage::budgetBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")
                 .help("HTTP pushes, pings, exports and deletions that are queued on this node.")
@@ -30,18 +30,18 @@ final class HeapMetrics {
                 .register(registry);
     }
 
-    private static void byPart(
+    private static void registerComponentGauge(
             PrometheusRegistry registry,
-            HeapUsage use,
+            HeapUsage usage,
             String name,
             String help,
-            ToLongFunction<HeapUsage.Holder> value) {
+            ToLongFunction<HeapUsage.ComponentUsage> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
                 .labelNames("part")
-                .callback(callback -> use.holders()
-                        .forEach(holder -> callback.call((double) value.applyAsLong(holder), holder.label())))
+                .callback(callback -> usage.componentUsages()
+                        .forEach(component -> callback.call((double) value.applyAsLong(component), component.label())))
                 .register(registry);
     }
 }

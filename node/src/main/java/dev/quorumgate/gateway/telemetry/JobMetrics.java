@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * queries for a job's own metrics do not match them.
  */
 final class JobMetrics implements MultiCollector {
-    private static final String JOB = "pushed_job";
+    private static final String JOB_LABEL = "pushed_job";
 
     private final Supplier<JobProblems> problems;
 
@@ -28,27 +28,27 @@ final class JobMetrics implements MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        JobProblems now = problems.get();
+        JobProblems current = problems.get();
         GaugeSnapshot.Builder overdue = GaugeSnapshot.builder()
                 .name("quorumgate_job_overdue_seconds")
                 .help(
                         "Time since a job should have run, according to its schedule or its learned interval. Only for overdue jobs: limited to the "
                                 + JobProblems.JOBS_MAX + " that became overdue most recently.");
-        now.overdue()
+        current.overdue()
                 .forEach(job -> overdue.dataPoint(
-                        point(Labels.of(JOB, job.getKey()), job.getValue().toMillis() / 1e3)));
+                        buildDataPoint(Labels.of(JOB_LABEL, job.getKey()), job.getValue().toMillis() / 1e3)));
         GaugeSnapshot.Builder failing = GaugeSnapshot.builder()
                 .name("quorumgate_job_failing")
                 .help(
                         "1 for a failing job, with the latest cause: refused, condition, exit_code or unfinished. Limited to the "
                                 + JobProblems.JOBS_MAX + " jobs that failed most recently.");
-        now.failing()
-                .forEach(fault -> failing.dataPoint(point(
-                        Labels.of(JOB, fault.key().job(), "cause", fault.cause().word()), 1)));
-        return MetricSnapshots.of(overdue.build(), failing.build(), alerts(now), counts(now));
+        current.failing()
+                .forEach(failure -> failing.dataPoint(buildDataPoint(
+                        Labels.of(JOB_LABEL, failure.key().job(), "cause", failure.cause().lowerCaseName()), 1)));
+        return MetricSnapshots.of(overdue.build(), failing.build(), buildAlertGauge(current), buildRunCounter(current));
     }
 
-    private static GaugeSnapshot alerts(JobProblems problems) {
+    private static GaugeSnapshot buildAlertGauge(JobProblems problems) {
         GaugeSnapshot.Builder alerts = GaugeSnapshot.builder()
                 .name("quorumgate_job_problem_time_seconds")
                 .help(
@@ -60,21 +60,21 @@ final class JobMetrics implements MultiCollector {
                     .label("reason", alert.reason())
                     .label("problem_id", HexFormat.of().toHexDigits(alert.id()));
             alert.labels().forEach(labels::label);
-            alerts.dataPoint(point(labels.build(), (double) alert.since().getEpochSecond()));
+            alerts.dataPoint(buildDataPoint(labels.build(), (double) alert.since().getEpochSecond()));
         }
         return alerts.build();
     }
 
-    private static CounterSnapshot counts(JobProblems problems) {
+    private static CounterSnapshot buildRunCounter(JobProblems problems) {
         CounterSnapshot.Builder runs = CounterSnapshot.builder()
                 .name("quorumgate_job_runs")
                 .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. Limited to the "
                         + JobProblems.JOBS_MAX + " jobs that failed most recently.");
-        for (Map.Entry<String, JobRunCounters> job : problems.counts()) {
+        for (Map.Entry<String, JobRunCounters> job : problems.collectRunCounters()) {
             for (JobRunCounters.Result result : JobRunCounters.Result.values()) {
                 runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .labels(Labels.of(
-                                JOB, job.getKey(), "result", result.name().toLowerCase(Locale.ROOT)))
+                                JOB_LABEL, job.getKey(), "result", result.name().toLowerCase(Locale.ROOT)))
                         .value((double) job.getValue().count(result, problems.nowNanos()))
                         .build());
             }
@@ -82,7 +82,7 @@ final class JobMetrics implements MultiCollector {
         return runs.build();
     }
 
-    private static GaugeSnapshot.GaugeDataPointSnapshot point(Labels labels, double value) {
+    private static GaugeSnapshot.GaugeDataPointSnapshot buildDataPoint(Labels labels, double value) {
         return GaugeSnapshot.GaugeDataPointSnapshot.builder()
                 .labels(labels)
                 .value(value)

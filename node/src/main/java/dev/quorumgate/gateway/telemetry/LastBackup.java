@@ -32,23 +32,23 @@ public final class LastBackup {
      * Loads the last backup time from the data directory. A corrupt file is only logged, because the node can run
      * without it.
      */
-    public LastBackup(Path storage, Clock clock) {
-        this.file = DataLayout.lastBackup(storage);
+    public LastBackup(Path dataDirectory, Clock clock) {
+        this.file = DataLayout.lastBackupFile(dataDirectory);
         this.clock = clock;
-        this.time = read(file);
+        this.time = readTime(file);
     }
 
     /**
      * Wraps a backup source so that each successful backup is recorded. Records the start time, because later pushes
      * may be missing from the backup.
      */
-    public BackupSource recording(BackupSource source) {
+    public BackupSource withTimeRecording(BackupSource source) {
         return (out, allowStale) -> {
-            Instant begun = clock.instant();
-            long groups = source.writeTo(out, allowStale);
+            Instant startedAt = clock.instant();
+            long groupCount = source.writeTo(out, allowStale);
             out.flush();
-            record(begun);
-            return groups;
+            record(startedAt);
+            return groupCount;
         };
     }
 
@@ -60,16 +60,16 @@ public final class LastBackup {
      * Records the start time of a successful backup. Write errors are only logged, because a node with a full disk must
      * still serve backups.
      */
-    public synchronized void record(Instant begun) {
-        time = Optional.of(begun);
+    public synchronized void record(Instant startedAt) {
+        time = Optional.of(startedAt);
         try {
-            DurableFile.replace(file, (begun + "\n").getBytes(StandardCharsets.UTF_8));
+            DurableFile.replace(file, (startedAt + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             logger.warn("cannot write the time of the backup to '{}': {}", file, FileFailure.describe(e));
         }
     }
 
-    private static Optional<Instant> read(Path file) {
+    private static Optional<Instant> readTime(Path file) {
         try {
             return Optional.of(Instant.parse(Files.readString(file).strip()));
         } catch (NoSuchFileException e) {

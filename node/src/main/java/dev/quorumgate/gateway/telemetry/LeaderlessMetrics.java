@@ -16,16 +16,16 @@ final class LeaderlessMetrics {
 
     static void register(
             PrometheusRegistry registry, NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
-        Supplier<Optional<ClusterConfiguration>> leaderless =
-                () -> status.get().filter(now -> now.leader().isEmpty()).map(RaftStatus::members);
+        Supplier<Optional<ClusterConfiguration>> membersIfLeaderless =
+                () -> status.get().filter(current -> current.leader().isEmpty()).map(RaftStatus::members);
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_leaderless_reachable_voters")
                 .help("On a node without a leader: number of voters that it can reach, including itself.")
-                .callback(callback -> leaderless.get().ifPresent(members -> {
-                    long missing = reports.snapshot(members, self).stream()
-                            .filter(other -> other.isVoter() && !isReachable(other))
+                .callback(callback -> membersIfLeaderless.get().ifPresent(members -> {
+                    long unreachableVoters = reports.snapshot(members, self).stream()
+                            .filter(peer -> peer.isVoter() && !isReachable(peer))
                             .count();
-                    callback.call((double) (members.voters().size() - missing));
+                    callback.call((double) (members.voters().size() - unreachableVoters));
                 }))
                 .register(registry);
         GaugeWithCallback.builder()
@@ -33,18 +33,18 @@ final class LeaderlessMetrics {
                 .help("On a node without a leader: how long a member has not responded to this node.")
                 .labelNames("member")
                 .callback(callback -> {
-                    for (MemberStatus other :
-                            reports.snapshot(leaderless.get().orElse(ClusterConfiguration.NONE), self)) {
-                        other.silence()
-                                .ifPresent(silence -> callback.call(
-                                        isReachable(other) ? 0 : silence.toMillis() / 1e3,
-                                        other.member().name()));
+                    for (MemberStatus peer :
+                            reports.snapshot(membersIfLeaderless.get().orElse(ClusterConfiguration.NONE), self)) {
+                        peer.timeSinceLastSeen()
+                                .ifPresent(unresponsiveFor -> callback.call(
+                                        isReachable(peer) ? 0 : unresponsiveFor.toMillis() / 1e3,
+                                        peer.member().name()));
                     }
                 })
                 .register(registry);
     }
 
     private static boolean isReachable(MemberStatus member) {
-        return member.responses() && member.isRunning();
+        return member.isResponding() && member.isRunning();
     }
 }

@@ -15,63 +15,63 @@ import java.util.function.ToDoubleFunction;
 /** Exposes the limits that flags and rules set on stored groups and series, and the usage of each limit. */
 final class LimitMetrics {
     private final PrometheusRegistry registry;
-    private final Supplier<StateView> latest;
-    private final StoreLimits ofFlags;
+    private final Supplier<StateView> latestView;
+    private final StoreLimits flagLimits;
 
     /** A group or series limit and its usage. {@code rule} and {@code match} are empty if a flag sets the limit. */
     private record Limit(String rule, String match, String name, long used, long max) {}
 
-    LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latest, StoreLimits ofFlags) {
+    LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latestView, StoreLimits flagLimits) {
         this.registry = registry;
-        this.latest = latest;
-        this.ofFlags = ofFlags;
+        this.latestView = latestView;
+        this.flagLimits = flagLimits;
     }
 
     void register() {
-        gauge(
+        registerGauge(
                 "quorumgate_limit_max",
                 "A limit on stored groups or series: --limit.groups, --limit.series, or max_groups or max_series of a rule.",
                 limit -> true,
                 Limit::max);
-        gauge(
+        registerGauge(
                 "quorumgate_limit_used",
                 "The groups or series that count towards quorumgate_limit_max.",
                 limit -> true,
                 Limit::used);
-        gauge(
+        registerGauge(
                 "quorumgate_rule_limit_usage_ratio",
                 "Fraction of a rule's limit that is in use. At 1, new groups or series are rejected.",
                 limit -> !limit.rule.isEmpty(),
                 limit -> limit.max == 0 ? 1 : (double) limit.used / limit.max);
     }
 
-    private void gauge(String name, String help, Predicate<Limit> isShown, ToDoubleFunction<Limit> value) {
+    private void registerGauge(String name, String help, Predicate<Limit> filter, ToDoubleFunction<Limit> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
                 .labelNames("rule", "match", "limit")
-                .callback(callback -> limits().stream()
-                        .filter(isShown)
+                .callback(callback -> collectLimits().stream()
+                        .filter(filter)
                         .forEach(limit ->
                                 callback.call(value.applyAsDouble(limit), limit.rule, limit.match, limit.name)))
                 .register(registry);
     }
 
-    private List<Limit> limits() {
-        StateView view = latest.get();
+    private List<Limit> collectLimits() {
+        StateView view = latestView.get();
         List<Limit> limits = new ArrayList<>();
-        limits.add(new Limit("", "", "--limit.groups", view.byKey().size(), ofFlags.groups()));
-        limits.add(new Limit("", "", "--limit.series", view.seriesCount(), ofFlags.series()));
+        limits.add(new Limit("", "", "--limit.groups", view.byKey().size(), flagLimits.groups()));
+        limits.add(new Limit("", "", "--limit.series", view.seriesCount(), flagLimits.series()));
         ActiveRules rules = view.rules();
         for (int i = 0; i < rules.usage().size(); i++) {
             Rule rule = rules.document().list().get(i);
             ActiveRules.Usage used = rules.usage().get(i);
-            String number = Integer.toString(i + 1);
+            String ruleNumber = Integer.toString(i + 1);
             String match = rule.selector().toString();
             limits.add(new Limit(
-                    number, match, "max_groups", used.groups(), rule.limits().groups()));
+                    ruleNumber, match, "max_groups", used.groups(), rule.limits().groups()));
             limits.add(new Limit(
-                    number, match, "max_series", used.series(), rule.limits().series()));
+                    ruleNumber, match, "max_series", used.series(), rule.limits().series()));
         }
         limits.removeIf(limit -> limit.max == StoreLimits.NONE);
         return limits;

@@ -40,54 +40,54 @@ final class MetricSnapshotConverter {
     }
 
     /** Converts the non-empty snapshots to metric families, in no particular order. */
-    List<MetricFamily> of(MetricSnapshots snapshots) {
+    List<MetricFamily> convert(MetricSnapshots snapshots) {
         List<MetricFamily> families = new ArrayList<>();
         for (MetricSnapshot snapshot : snapshots) {
             if (!snapshot.getDataPoints().isEmpty()) {
-                families.add(family(snapshot));
+                families.add(toFamily(snapshot));
             }
         }
         return families;
     }
 
     /** Builds a gauge family with a single series. */
-    MetricFamily gauge(String name, String help, double value, Label... labels) {
-        byte[] encoded = gauge(value).build().toByteArray();
+    MetricFamily buildGaugeFamily(String name, String help, double value, Label... labels) {
+        byte[] encoded = toGaugeProto(value).build().toByteArray();
         return new MetricFamily.Builder()
-                .add(withInstance(Stream.of(labels)), encoded)
+                .add(withInstanceLabel(Stream.of(labels)), encoded)
                 .build(new FamilyMetadata(name, MetricType.GAUGE, Optional.of(help), Optional.empty()));
     }
 
-    private MetricFamily family(MetricSnapshot snapshot) {
+    private MetricFamily toFamily(MetricSnapshot snapshot) {
         if (snapshot instanceof CounterSnapshot counter) {
-            return family(
-                    snapshot, "_total", MetricType.COUNTER, counter.getDataPoints(), MetricSnapshotConverter::counter);
+            return buildFamily(
+                    snapshot, "_total", MetricType.COUNTER, counter.getDataPoints(), MetricSnapshotConverter::toCounterProto);
         } else if (snapshot instanceof GaugeSnapshot gauge) {
-            return family(snapshot, "", MetricType.GAUGE, gauge.getDataPoints(), point -> gauge(point.getValue()));
+            return buildFamily(snapshot, "", MetricType.GAUGE, gauge.getDataPoints(), point -> toGaugeProto(point.getValue()));
         } else if (snapshot instanceof InfoSnapshot info) {
-            return family(snapshot, "_info", MetricType.GAUGE, info.getDataPoints(), point -> gauge(1));
+            return buildFamily(snapshot, "_info", MetricType.GAUGE, info.getDataPoints(), point -> toGaugeProto(1));
         } else if (snapshot instanceof SummarySnapshot summary) {
-            return family(snapshot, "", MetricType.SUMMARY, summary.getDataPoints(), MetricSnapshotConverter::summary);
+            return buildFamily(snapshot, "", MetricType.SUMMARY, summary.getDataPoints(), MetricSnapshotConverter::toSummaryProto);
         } else if (snapshot instanceof HistogramSnapshot histogram) {
-            return family(
-                    snapshot, "", MetricType.HISTOGRAM, histogram.getDataPoints(), MetricSnapshotConverter::histogram);
+            return buildFamily(
+                    snapshot, "", MetricType.HISTOGRAM, histogram.getDataPoints(), MetricSnapshotConverter::toHistogramProto);
         } else if (snapshot instanceof UnknownSnapshot unknown) {
-            return family(snapshot, "", MetricType.UNTYPED, unknown.getDataPoints(), MetricSnapshotConverter::untyped);
+            return buildFamily(snapshot, "", MetricType.UNTYPED, unknown.getDataPoints(), MetricSnapshotConverter::toUntypedProto);
         }
         throw new IllegalArgumentException("no node metric is a " + snapshot.getClass());
     }
 
-    private <P extends DataPointSnapshot> MetricFamily family(
+    private <P extends DataPointSnapshot> MetricFamily buildFamily(
             MetricSnapshot snapshot,
             String suffix,
             MetricType type,
             List<P> points,
-            Function<P, Metric.Builder> value) {
+            Function<P, Metric.Builder> toProto) {
         MetricFamily.Builder family = new MetricFamily.Builder();
         for (P point : points) {
             List<Label> labels =
-                    withInstance(point.getLabels().stream().map(label -> new Label(label.getName(), label.getValue())));
-            family.add(labels, value.apply(point).build().toByteArray());
+                    withInstanceLabel(point.getLabels().stream().map(label -> new Label(label.getName(), label.getValue())));
+            family.add(labels, toProto.apply(point).build().toByteArray());
         }
         return family.build(new FamilyMetadata(
                 snapshot.getMetadata().getPrometheusName() + suffix,
@@ -96,23 +96,23 @@ final class MetricSnapshotConverter {
                 Optional.empty()));
     }
 
-    private List<Label> withInstance(Stream<Label> labels) {
+    private List<Label> withInstanceLabel(Stream<Label> labels) {
         return Stream.concat(labels, instance.stream()).sorted(Label.BY_NAME).toList();
     }
 
-    private static Metric.Builder counter(CounterSnapshot.CounterDataPointSnapshot point) {
+    private static Metric.Builder toCounterProto(CounterSnapshot.CounterDataPointSnapshot point) {
         return Metric.newBuilder().setCounter(Counter.newBuilder().setValue(point.getValue()));
     }
 
-    private static Metric.Builder gauge(double value) {
+    private static Metric.Builder toGaugeProto(double value) {
         return Metric.newBuilder().setGauge(Gauge.newBuilder().setValue(value));
     }
 
-    private static Metric.Builder untyped(UnknownSnapshot.UnknownDataPointSnapshot point) {
+    private static Metric.Builder toUntypedProto(UnknownSnapshot.UnknownDataPointSnapshot point) {
         return Metric.newBuilder().setUntyped(Untyped.newBuilder().setValue(point.getValue()));
     }
 
-    private static Metric.Builder summary(SummarySnapshot.SummaryDataPointSnapshot point) {
+    private static Metric.Builder toSummaryProto(SummarySnapshot.SummaryDataPointSnapshot point) {
         Summary.Builder summary =
                 Summary.newBuilder().setSampleCount(point.getCount()).setSampleSum(point.getSum());
         point.getQuantiles()
@@ -122,7 +122,7 @@ final class MetricSnapshotConverter {
         return Metric.newBuilder().setSummary(summary);
     }
 
-    private static Metric.Builder histogram(HistogramSnapshot.HistogramDataPointSnapshot point) {
+    private static Metric.Builder toHistogramProto(HistogramSnapshot.HistogramDataPointSnapshot point) {
         Histogram.Builder histogram =
                 Histogram.newBuilder().setSampleCount(point.getCount()).setSampleSum(point.getSum());
         ClassicHistogramBuckets buckets = point.getClassicBuckets();

@@ -41,8 +41,8 @@ public final class NodeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
-    private final OtlpMetrics exports = new OtlpMetrics(registry);
-    private final MetricSnapshotConverter families;
+    private final OtlpMetrics otlpMetrics = new OtlpMetrics(registry);
+    private final MetricSnapshotConverter converter;
     private final Counter requests;
     private final PushSummary pushDuration;
     private final PushSummary pushSize;
@@ -70,7 +70,7 @@ public final class NodeMetrics {
      *     empty for no label
      */
     public NodeMetrics(BuildInfo build, Optional<String> instance) {
-        this.families = new MetricSnapshotConverter(instance.map(name -> new Label("instance", name)));
+        this.converter = new MetricSnapshotConverter(instance.map(name -> new Label("instance", name)));
         JvmMetrics.builder().register(registry);
         registerBuildInfo(build);
         requests = Counter.builder()
@@ -78,12 +78,12 @@ public final class NodeMetrics {
                 .help("Total HTTP requests processed by the Pushgateway, excluding scrapes.")
                 .labelNames("code", "handler", "method")
                 .register(registry);
-        pushDuration = pushSummary(
+        pushDuration = registerPushSummary(
                 "pushgateway_http_push_duration_seconds",
                 "HTTP request duration for pushes to the Pushgateway.",
                 NANOS_PER_SECOND);
         pushSize =
-                pushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
+                registerPushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
         scrapeWait = Summary.builder()
                 .name("quorumgate_scrape_wait_seconds")
                 .help(
@@ -103,7 +103,7 @@ public final class NodeMetrics {
                 .labelNames("result")
                 .register(registry);
         for (ScrapeResult result : ScrapeResult.values()) {
-            scrapes.initLabelValues(lowerCase(result.name()));
+            scrapes.initLabelValues(toLowerCase(result.name()));
         }
         hiddenFamilyCount = Counter.builder()
                 .name("quorumgate_scrape_hidden_families_total")
@@ -113,117 +113,117 @@ public final class NodeMetrics {
     }
 
     /** Registers the Raft status and replication metrics, which are absent until replication has started. */
-    public void showReplication(
+    public void registerReplicationMetrics(
             Supplier<Optional<RaftStatus>> status, Supplier<Optional<ReplicationStatistics>> statistics) {
         new ReplicationMetrics(registry, statistics).register();
-        gauge(
+        registerGauge(
                 "quorumgate_raft_is_leader",
                 "1 if this node is the leader.",
                 status,
-                now -> now.role() == RaftStatus.Role.LEADER ? 1 : 0);
-        gauge(
+                current -> current.role() == RaftStatus.Role.LEADER ? 1 : 0);
+        registerGauge(
                 "quorumgate_raft_has_leader",
                 "1 if this node has a known leader.",
                 status,
-                now -> now.leader().isPresent() ? 1 : 0);
-        gauge("quorumgate_raft_term", "Raft term of this node.", status, RaftStatus::term);
-        gauge(
+                current -> current.leader().isPresent() ? 1 : 0);
+        registerGauge("quorumgate_raft_term", "Raft term of this node.", status, RaftStatus::term);
+        registerGauge(
                 "quorumgate_raft_commit_index",
                 "Highest log index that this node knows to be committed.",
                 status,
                 RaftStatus::commitIndex);
-        gauge(
+        registerGauge(
                 "quorumgate_raft_applied_index",
                 "Highest log index that this node has applied.",
                 status,
                 RaftStatus::appliedIndex);
-        gauge(
+        registerGauge(
                 "quorumgate_raft_snapshot_index",
                 "Log index of this node's latest snapshot; -1 if there is none.",
                 status,
                 RaftStatus::snapshotIndex);
-        gauge(
+        registerGauge(
                 "quorumgate_raft_voters",
                 "Number of voting members.",
                 status,
-                now -> now.members().voters().size());
-        gauge(
+                current -> current.members().voters().size());
+        registerGauge(
                 "quorumgate_raft_non_voters",
                 "Number of non-voting members.",
                 status,
-                now -> now.members().nonVoters().size());
+                current -> current.members().nonVoters().size());
         GaugeWithCallback.builder()
                 .name("quorumgate_raft_tolerance")
                 .help(
                         "On the leader: how many more voters may fail before quorum is lost. Voters that have not responded for 10 s count as failed.")
                 .callback(callback -> status.get()
-                        .flatMap(now -> statistics.get().flatMap(done -> FaultTolerance.of(now, done.followers())))
+                        .flatMap(current -> statistics.get().flatMap(stats -> FaultTolerance.compute(current, stats.followers())))
                         .ifPresent(callback::call))
                 .register(registry);
     }
 
     /** Registers metrics that show which members respond to this node while it has no known leader. */
-    public void showContacts(NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
+    public void registerLeaderlessMetrics(NodeId self, Supplier<Optional<RaftStatus>> status, MemberReports reports) {
         LeaderlessMetrics.register(registry, self, status, reports);
     }
 
     /** Registers the alarm and disk space metrics. Disk space is absent until it has been measured. */
-    public void showAlarms(Supplier<List<Alarm>> alarms, Supplier<Optional<NodeReport.Disk>> disk) {
+    public void registerAlarmMetrics(Supplier<List<Alarm>> alarms, Supplier<Optional<NodeReport.Disk>> disk) {
         new AlarmMetrics(registry).register(alarms, disk);
     }
 
     /** Registers a gauge of certificate expiry times, labeled by each certificate's purpose. */
-    public void showCertificates(Supplier<Map<String, Instant>> ends) {
+    public void registerCertificateExpiry(Supplier<Map<String, Instant>> expiryTimes) {
         GaugeWithCallback.builder()
                 .name("quorumgate_certificate_expiry_timestamp_seconds")
                 .help("Unix time when the certificate for clients, nodes or operators expires.")
                 .labelNames("use")
                 .callback(callback ->
-                        ends.get().forEach((use, end) -> callback.call((double) end.getEpochSecond(), use)))
+                        expiryTimes.get().forEach((use, expiry) -> callback.call((double) expiry.getEpochSecond(), use)))
                 .register(registry);
     }
 
     /** Registers gauges for the number of stored groups, series and families, and for the trash size. */
-    public void showStore(Supplier<StateView> latest) {
-        Supplier<Optional<StateView>> view = () -> Optional.of(latest.get());
-        gauge(
+    public void registerStoreMetrics(Supplier<StateView> latestView) {
+        Supplier<Optional<StateView>> view = () -> Optional.of(latestView.get());
+        registerGauge(
                 "quorumgate_store_groups",
                 "Stored groups.",
                 view,
-                now -> now.byKey().size());
-        gauge(
+                current -> current.byKey().size());
+        registerGauge(
                 "quorumgate_store_series",
                 "Stored series, including the two push timestamp series of each group.",
                 view,
                 StateView::seriesCount);
-        gauge(
+        registerGauge(
                 "quorumgate_store_pushed_series",
                 "Stored series without the two push timestamp series of each group, as the web UI counts them.",
                 view,
                 StateView::pushedSeriesCount);
-        gauge(
+        registerGauge(
                 "quorumgate_store_families",
                 "Stored metric names.",
                 view,
-                now -> now.byName().size());
-        gauge(
+                current -> current.byName().size());
+        registerGauge(
                 "quorumgate_store_withheld_families",
                 "Stored metric families that are omitted from scrapes because they conflict with earlier ones. Only caused by pushes without the consistency check, or from before log format 8.",
                 view,
                 StateView::withheldCount);
-        gauge(
+        registerGauge(
                 "quorumgate_store_trash_bytes",
                 "Estimated size of the deleted groups in the trash.",
                 view,
-                now -> now.history().trash().bytes());
+                current -> current.history().trash().bytes());
     }
 
     /** Registers gauges for the limits that flags and rules set, and for their usage. */
-    public void showLimits(Supplier<StateView> latest, StoreLimits ofFlags) {
-        new LimitMetrics(registry, latest, ofFlags).register();
+    public void registerLimitMetrics(Supplier<StateView> latestView, StoreLimits flagLimits) {
+        new LimitMetrics(registry, latestView, flagLimits).register();
     }
 
-    public void showDroppedLogLines(LongSupplier count) {
+    public void registerDroppedLogLines(LongSupplier count) {
         CounterWithCallback.builder()
                 .name("quorumgate_log_dropped_lines_total")
                 .help("Log lines that were dropped because stderr was read too slowly.")
@@ -231,8 +231,8 @@ public final class NodeMetrics {
                 .register(registry);
     }
 
-    public void showLastBackup(LastBackup backup) {
-        gauge(
+    public void registerLastBackupTime(LastBackup backup) {
+        registerGauge(
                 "quorumgate_backup_timestamp_seconds",
                 "Unix time of the last backup that this node has sent or written completely; 0 if there is none.",
                 () -> Optional.of(backup.time().orElse(Instant.EPOCH)),
@@ -244,30 +244,30 @@ public final class NodeMetrics {
      *
      * @param status supplies the backup status, or empty if scheduled backups are disabled
      */
-    public void showScheduledBackups(Supplier<Optional<BackupStatus>> status) {
-        gauge(
+    public void registerBackupStatus(Supplier<Optional<BackupStatus>> status) {
+        registerGauge(
                 "quorumgate_backup_interval_seconds",
                 "Time between the scheduled backups of this node; 0 if it takes none.",
                 () -> Optional.of(status.get().map(BackupStatus::interval).orElse(Duration.ZERO)),
                 interval -> interval.toMillis() / 1e3);
-        gauge(
+        registerGauge(
                 "quorumgate_backup_failing",
                 "1 while this node cannot take its scheduled backups, otherwise 0.",
                 () -> Optional.of(status.get().flatMap(BackupStatus::problem).isPresent()),
-                fails -> fails ? 1 : 0);
+                isFailing -> isFailing ? 1 : 0);
     }
 
-    public void showHeap(HeapUsage use, IntSupplier waitingPushes) {
-        HeapMetrics.register(registry, use, waitingPushes);
+    public void registerHeapMetrics(HeapUsage usage, IntSupplier waitingPushes) {
+        HeapMetrics.register(registry, usage, waitingPushes);
     }
 
-    public RuleMetrics showRules(Supplier<StateView> latest, Supplier<TableQuota> quota) {
-        return new RuleMetrics(registry, latest, quota);
+    public RuleMetrics registerRuleMetrics(Supplier<StateView> latestView, Supplier<TableQuota> quota) {
+        return new RuleMetrics(registry, latestView, quota);
     }
 
     /** Registers gauges for the number and size of the stored OTLP senders. */
-    public void showSenders(Supplier<StateView> latest, LongSupplier bytesMax) {
-        exports.showSenders(() -> latest.get().history().senders(), bytesMax);
+    public void registerSenderMetrics(Supplier<StateView> latestView, LongSupplier bytesMax) {
+        otlpMetrics.registerSenderMetrics(() -> latestView.get().history().senders(), bytesMax);
     }
 
     /**
@@ -276,12 +276,12 @@ public final class NodeMetrics {
      * @param refused the number of rejected points, including {@code forgotten}
      * @param forgotten the number of points that were not added because their sender may already have been counted
      */
-    public void countPoints(long all, long refused, long forgotten) {
-        exports.count(all, refused, forgotten);
+    public void recordOtlpPoints(long total, long refused, long forgotten) {
+        otlpMetrics.recordPoints(total, refused, forgotten);
     }
 
     /** Registers the metrics about overdue and failing jobs. */
-    public void showJobs(Supplier<JobProblems> problems) {
+    public void registerJobMetrics(Supplier<JobProblems> problems) {
         registry.register(new JobMetrics(problems));
     }
 
@@ -289,36 +289,36 @@ public final class NodeMetrics {
      * Returns only the metrics about jobs. They are the same on all nodes, so they omit this node's {@code instance}
      * label.
      */
-    public static List<MetricFamily> ofJobs(JobEvaluator judge) {
-        return new MetricSnapshotConverter(Optional.empty()).of(new JobMetrics(() -> JobProblems.of(judge)).collect());
+    public static List<MetricFamily> collectJobMetrics(JobEvaluator evaluator) {
+        return new MetricSnapshotConverter(Optional.empty()).convert(new JobMetrics(() -> JobProblems.of(evaluator)).collect());
     }
 
     /**
      * Counts a completed HTTP request. {@code handler} is a Pushgateway-style handler label, and {@code method} is
      * case-insensitive.
      */
-    public void countRequest(int code, String handler, String method) {
-        requests.labelValues(Integer.toString(code), handler, lowerCase(method)).inc();
+    public void recordRequest(int code, String handler, String method) {
+        requests.labelValues(Integer.toString(code), handler, toLowerCase(method)).inc();
     }
 
     /** Records a push. {@code bytes} is the size of the whole request, as in the Pushgateway. */
     public void observePush(String method, long nanos, long bytes) {
-        String label = lowerCase(method);
+        String label = toLowerCase(method);
         pushDuration.observe(label, nanos);
         pushSize.observe(label, bytes);
     }
 
     /** Counts a push that was not stored. {@code idempotencyKey} is empty if the push has none. */
-    public void countRefusedPush(RefusalReason reason, String path, String idempotencyKey) {
-        refusals.count(reason, path, idempotencyKey);
+    public void recordRefusedPush(RefusalReason reason, String path, String idempotencyKey) {
+        refusals.record(reason, path, idempotencyKey);
     }
 
-    public void countFailedLogin() {
+    public void recordFailedLogin() {
         failedLogins.inc();
     }
 
-    public void countScrape(ScrapeResult result) {
-        scrapes.labelValues(lowerCase(result.name())).inc();
+    public void recordScrape(ScrapeResult result) {
+        scrapes.labelValues(toLowerCase(result.name())).inc();
     }
 
     public void observeScrapeWait(double seconds) {
@@ -333,37 +333,37 @@ public final class NodeMetrics {
 
     /** Returns the current metrics of the node. */
     public List<MetricFamily> collect() {
-        return families.of(registry.scrape());
+        return converter.convert(registry.scrape());
     }
 
     /** Builds the gauge that reports whether a scrape may be stale because no quorum confirmed it. */
-    public MetricFamily staleMark(boolean isStale) {
-        return families.gauge(
+    public MetricFamily buildStalenessGauge(boolean isStale) {
+        return converter.buildGaugeFamily(
                 "quorumgate_scrape_stale",
                 "1 if a quorum did not confirm that this scrape is up to date.",
                 isStale ? 1 : 0);
     }
 
     /** Builds the metric with the web UI's URL, from which alerts derive their runbook links. */
-    public MetricFamily webInfo(String url) {
-        return families.gauge(
+    public MetricFamily buildWebInfoGauge(String url) {
+        return converter.buildGaugeFamily(
                 "quorumgate_web_info",
                 "A metric with a constant '1' value labeled by the URL of the web UI: --web.external-url, or else the address of this scrape.",
                 1,
                 new Label("url", url));
     }
 
-    private PushSummary pushSummary(String name, String help, double stepsPerUnit) {
-        PushSummary summary = new PushSummary(name, help, stepsPerUnit, System::nanoTime);
+    private PushSummary registerPushSummary(String name, String help, double unitDivisor) {
+        PushSummary summary = new PushSummary(name, help, unitDivisor, System::nanoTime);
         registry.register(summary);
         return summary;
     }
 
-    private <T> void gauge(String name, String help, Supplier<Optional<T>> source, ToDoubleFunction<T> value) {
+    private <T> void registerGauge(String name, String help, Supplier<Optional<T>> source, ToDoubleFunction<T> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(callback -> source.get().ifPresent(now -> callback.call(value.applyAsDouble(now))))
+                .callback(callback -> source.get().ifPresent(current -> callback.call(value.applyAsDouble(current))))
                 .register(registry);
     }
 
@@ -390,7 +390,7 @@ public final class NodeMetrics {
                 .addLabelValues(build.javaVersion(), build.version());
     }
 
-    private static String lowerCase(String method) {
-        return method.toLowerCase(Locale.ROOT);
+    private static String toLowerCase(String value) {
+        return value.toLowerCase(Locale.ROOT);
     }
 }

@@ -20,7 +20,7 @@ final class OtlpMetrics {
                         "Data points in successful OTLP export requests to this node: accepted, refused, or forgotten (not added, because their sender may already have been counted).")
                 .labelNames("result")
                 .register(registry);
-        count(0, 0, 0); // start at 0, so that alerts detect the first increment
+        recordPoints(0, 0, 0); // start at 0, so that alerts detect the first increment
     }
 
     /**
@@ -29,28 +29,28 @@ final class OtlpMetrics {
      * @param refused the number of rejected points, including {@code forgotten}
      * @param forgotten the number of points that were not added because their sender may already have been counted
      */
-    void count(long all, long refused, long forgotten) {
-        points.labelValues("accepted").inc(all - refused);
+    void recordPoints(long total, long refused, long forgotten) {
+        points.labelValues("accepted").inc(total - refused);
         points.labelValues("refused").inc(refused - forgotten);
         points.labelValues("forgotten").inc(forgotten);
     }
 
-    void showSenders(Supplier<Senders> latest, LongSupplier bytesMax) {
-        gauge(
+    void registerSenderMetrics(Supplier<Senders> senders, LongSupplier bytesMax) {
+        registerGauge(
                 "senders",
                 "Number of entries in the cluster's table of OTLP senders.",
-                () -> latest.get().byId().size());
-        gauge(
+                () -> senders.get().byId().size());
+        registerGauge(
                 "sender_memory_bytes",
                 "Estimated size of the table of OTLP senders.",
-                () -> latest.get().bytes());
-        gauge(
+                () -> senders.get().bytes());
+        registerGauge(
                 "sender_memory_max_bytes",
                 "Size above which the oldest OTLP sender entries are evicted: --otlp.sender-memory, or less if a member lacks the memory.",
                 bytesMax);
     }
 
-    private void gauge(String name, String help, LongSupplier value) {
+    private void registerGauge(String name, String help, LongSupplier value) {
         GaugeWithCallback.builder()
                 .name("quorumgate_otlp_" + name)
                 .help(help)

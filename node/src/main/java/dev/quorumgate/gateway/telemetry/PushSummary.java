@@ -24,32 +24,32 @@ final class PushSummary implements Collector {
      * Caps recorded values, because a client can declare any request size, and a histogram's memory grows with its
      * highest value.
      */
-    private static final long STEPS_MAX = 1L << 40;
+    private static final long VALUE_MAX = 1L << 40;
 
     private static final int PERIODS = 5;
     private static final long PERIOD_NANOS = Duration.ofMinutes(10).toNanos() / PERIODS;
 
     private final String name;
     private final String help;
-    private final double stepsPerUnit;
+    private final double unitDivisor;
     private final LongSupplier nanoTime;
     private final Map<String, Series> byMethod = new HashMap<>();
 
     /**
      * Creates an empty summary.
      *
-     * @param stepsPerUnit the divisor that converts observed values to the exposed unit, such as 1e9 for nanoseconds to
+     * @param unitDivisor the divisor that converts observed values to the exposed unit, such as 1e9 for nanoseconds to
      *     seconds
      */
-    PushSummary(String name, String help, double stepsPerUnit, LongSupplier nanoTime) {
+    PushSummary(String name, String help, double unitDivisor, LongSupplier nanoTime) {
         this.name = name;
         this.help = help;
-        this.stepsPerUnit = stepsPerUnit;
+        this.unitDivisor = unitDivisor;
         this.nanoTime = nanoTime;
     }
 
-    synchronized void observe(String method, long steps) {
-        byMethod.computeIfAbsent(method, any -> new Series()).observe(steps);
+    synchronized void observe(String method, long value) {
+        byMethod.computeIfAbsent(method, any -> new Series()).observe(value);
     }
 
     @Override
@@ -71,39 +71,39 @@ final class PushSummary implements Collector {
             }
         }
 
-        void observe(long steps) {
+        void observe(long value) {
             dropOldPeriods();
-            periods[Math.floorMod(period, PERIODS)].recordValue(Math.min(Math.max(0, steps), STEPS_MAX));
+            periods[Math.floorMod(period, PERIODS)].recordValue(Math.min(Math.max(0, value), VALUE_MAX));
             count++;
-            sum += (double) steps;
+            sum += (double) value;
         }
 
         SummaryDataPointSnapshot snapshot(String method) {
             dropOldPeriods();
             Histogram recent = new Histogram(SIGNIFICANT_DIGITS);
-            for (Histogram each : periods) {
-                recent.add(each);
+            for (Histogram histogram : periods) {
+                recent.add(histogram);
             }
             Quantiles.Builder quantiles = Quantiles.builder();
             for (double quantile : QUANTILES) {
-                double steps =
+                double value =
                         recent.getTotalCount() == 0 ? Double.NaN : (double) recent.getValueAtPercentile(100 * quantile);
-                quantiles.quantile(quantile, steps / stepsPerUnit);
+                quantiles.quantile(quantile, value / unitDivisor);
             }
             return SummaryDataPointSnapshot.builder()
                     .labels(Labels.of("method", method))
                     .count(count)
-                    .sum(sum / stepsPerUnit)
+                    .sum(sum / unitDivisor)
                     .quantiles(quantiles.build())
                     .build();
         }
 
         private void dropOldPeriods() {
-            long now = Math.floorDiv(nanoTime.getAsLong(), PERIOD_NANOS);
-            for (long next = period + 1; next <= Math.min(now, period + PERIODS); next++) {
+            long currentPeriod = Math.floorDiv(nanoTime.getAsLong(), PERIOD_NANOS);
+            for (long next = period + 1; next <= Math.min(currentPeriod, period + PERIODS); next++) {
                 periods[Math.floorMod(next, PERIODS)].reset();
             }
-            period = now;
+            period = currentPeriod;
         }
     }
 }

@@ -11,34 +11,34 @@ import java.util.function.Supplier;
  * state. Their calls may overlap, so completing startup never overrides a shutdown.
  */
 public final class Readiness {
-    private static final String DRAINED =
+    private static final String DRAINED_REASON =
             "an operator has drained this node; to make it ready again, run: quorumgate undrain";
 
-    private volatile Optional<String> unreadyBecause = Optional.of("this node is starting");
+    private volatile Optional<String> notReadyReason = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();
     private final StopPermission stopPermission = new StopPermission();
     private volatile boolean isTakingOver;
-    private volatile Optional<String> stoppingBecause = Optional.empty();
-    private volatile Optional<String> brokenBecause = Optional.empty();
-    private volatile Supplier<Optional<String>> objection = Optional::empty;
-    private volatile Supplier<Optional<String>> clusterProblem = Optional::empty;
+    private volatile Optional<String> shutdownReason = Optional.empty();
+    private volatile Optional<String> fatalError = Optional.empty();
+    private volatile Supplier<Optional<String>> readinessCheck = Optional::empty;
+    private volatile Supplier<Optional<String>> healthCheck = Optional::empty;
 
-    public void ready() {
-        unreadyBecause = Optional.empty();
+    public void markReady() {
+        notReadyReason = Optional.empty();
     }
 
-    /** Marks the node as not ready, until {@link #ready} is called. */
-    public void unready(String reason) {
-        unreadyBecause = Optional.of(reason);
+    /** Marks the node as not ready, until {@link #markReady} is called. */
+    public void markNotReady(String reason) {
+        notReadyReason = Optional.of(reason);
     }
 
     /**
      * Sets an additional readiness check, which is evaluated on every query.
      *
-     * @param reason supplies the reason why the node is not ready, or empty if it is ready
+     * @param check supplies the reason why the node is not ready, or empty if it is ready
      */
-    public void askAlso(Supplier<Optional<String>> reason) {
-        objection = reason;
+    public void setReadinessCheck(Supplier<Optional<String>> check) {
+        readinessCheck = check;
     }
 
     /** Sets whether an operator has drained the node, which makes it not ready. Returns the previous value. */
@@ -59,7 +59,7 @@ public final class Readiness {
      * shutting down counts as permitted.
      */
     public StopState stopState() {
-        return stoppingBecause.isPresent() || brokenBecause.isPresent() ? StopState.PERMITTED : stopPermission.state();
+        return shutdownReason.isPresent() || fatalError.isPresent() ? StopState.PERMITTED : stopPermission.state();
     }
 
     /**
@@ -74,40 +74,40 @@ public final class Readiness {
     }
 
     /** Marks the node as permanently not ready, because it is shutting down. */
-    public void stopping(String reason) {
-        stoppingBecause = Optional.of(reason);
+    public void markStopping(String reason) {
+        shutdownReason = Optional.of(reason);
     }
 
     /** Marks the node as permanently unhealthy, because the process is about to exit. */
-    public void unhealthy(String reason) {
-        brokenBecause = Optional.of(reason);
+    public void markUnhealthy(String reason) {
+        fatalError = Optional.of(reason);
     }
 
     /**
      * Sets an additional health check, for problems that a restart may not fix. The check is evaluated on every query.
      */
-    public void askAboutHealth(Supplier<Optional<String>> reason) {
-        clusterProblem = reason;
+    public void setHealthCheck(Supplier<Optional<String>> check) {
+        healthCheck = check;
     }
 
     /** Returns why the node is not ready, or empty if it is ready. */
-    public Optional<String> unreadyBecause() {
-        return brokenBecause
-                .or(() -> stoppingBecause)
-                .or(objection)
-                .or(() -> isDrained.get() ? Optional.of(DRAINED) : unreadyBecause);
+    public Optional<String> notReadyReason() {
+        return fatalError
+                .or(() -> shutdownReason)
+                .or(readinessCheck)
+                .or(() -> isDrained.get() ? Optional.of(DRAINED_REASON) : notReadyReason);
     }
 
     /**
      * Returns why the node is unhealthy, or empty if it is healthy. Loss of quorum does not count, because an
      * orchestrator would then kill the remaining nodes.
      */
-    public Optional<String> unhealthyBecause() {
-        return brokenBecause.or(clusterProblem);
+    public Optional<String> unhealthyReason() {
+        return fatalError.or(healthCheck);
     }
 
     /** Returns why this process must exit, or empty if the process is working, regardless of the cluster's state. */
-    public Optional<String> brokenBecause() {
-        return brokenBecause;
+    public Optional<String> fatalError() {
+        return fatalError;
     }
 }

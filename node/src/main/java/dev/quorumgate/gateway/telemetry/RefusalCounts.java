@@ -22,19 +22,19 @@ public final class RefusalCounts {
      */
     public record Entry(String job, long refused, String lastReason) {}
 
-    public synchronized void count(String job, String reason) {
-        Entry before = byJob.get(job);
-        if (before == null && byJob.size() >= JOBS_MAX) {
+    public synchronized void record(String job, String reason) {
+        Entry previous = byJob.get(job);
+        if (previous == null && byJob.size() >= JOBS_MAX) {
             byJob.values().stream()
                     .min(Comparator.comparingLong(Entry::refused))
-                    .ifPresent(least -> byJob.remove(least.job));
+                    .ifPresent(lowest -> byJob.remove(lowest.job));
         }
-        String cut = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
-        byJob.put(job, new Entry(job, before == null ? 1 : before.refused + 1, cut));
+        String truncatedReason = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
+        byJob.put(job, new Entry(job, previous == null ? 1 : previous.refused + 1, truncatedReason));
     }
 
     /** Returns the jobs with the most rejected pushes, in descending order. */
-    public synchronized List<Entry> top(int limit) {
+    public synchronized List<Entry> topJobs(int limit) {
         return byJob.values().stream()
                 .sorted(Comparator.comparingLong(Entry::refused).reversed().thenComparing(Entry::job))
                 .limit(limit)

@@ -16,28 +16,28 @@ public final class RefusalLog {
     private static final int ENTRIES_MAX = 200;
     private static final int ENTRIES_PER_JOB_MAX = 20;
 
-    private final RefusalCounts tally = new RefusalCounts();
+    private final RefusalCounts counts = new RefusalCounts();
 
     /** The rejected pushes, oldest first. */
     private final List<RefusedPush> entries = new ArrayList<>();
 
     public synchronized void add(RefusedPush push) {
-        List<RefusedPush> ofJob =
+        List<RefusedPush> jobEntries =
                 entries.stream().filter(each -> each.job().equals(push.job())).toList();
-        Optional<RefusedPush> repeated =
-                ofJob.stream().filter(each -> isRepeatedBy(each, push)).findAny();
-        if (repeated.isPresent()) {
-            entries.remove(repeated.get());
-        } else if (ofJob.size() == ENTRIES_PER_JOB_MAX || entries.size() == ENTRIES_MAX) {
-            RefusedPush least = Collections.min(
-                    ofJob.size() == ENTRIES_PER_JOB_MAX ? ofJob : entries, Comparator.comparingInt(RefusalLog::weight));
-            if (push.status() == FORBIDDEN && weight(least) > weight(push)) {
+        Optional<RefusedPush> duplicate =
+                jobEntries.stream().filter(each -> isSameRefusal(each, push)).findAny();
+        if (duplicate.isPresent()) {
+            entries.remove(duplicate.get());
+        } else if (jobEntries.size() == ENTRIES_PER_JOB_MAX || entries.size() == ENTRIES_MAX) {
+            RefusedPush evictionCandidate = Collections.min(
+                    jobEntries.size() == ENTRIES_PER_JOB_MAX ? jobEntries : entries, Comparator.comparingInt(RefusalLog::retentionPriority));
+            if (push.status() == FORBIDDEN && retentionPriority(evictionCandidate) > retentionPriority(push)) {
                 return;
             }
-            entries.remove(least);
+            entries.remove(evictionCandidate);
         }
         entries.add(
-                push.withCount(push.count() + repeated.map(RefusedPush::count).orElse(0L)));
+                push.withCount(push.count() + duplicate.map(RefusedPush::count).orElse(0L)));
     }
 
     public synchronized List<RefusedPush> entries() {
@@ -45,19 +45,19 @@ public final class RefusalLog {
     }
 
     /** Returns the number of rejected pushes per job since startup. */
-    public RefusalCounts tally() {
-        return tally;
+    public RefusalCounts countsByJob() {
+        return counts;
     }
 
     /**
      * Returns the priority of an entry; lower priorities are evicted first. Any user can cause a 403, and an outage
      * affects all jobs, so neither should evict the errors of individual jobs.
      */
-    private static int weight(RefusedPush push) {
-        return push.isFinal() && push.status() != FORBIDDEN ? 1 : 0;
+    private static int retentionPriority(RefusedPush push) {
+        return push.isDefinitelyRejected() && push.status() != FORBIDDEN ? 1 : 0;
     }
 
-    private static boolean isRepeatedBy(RefusedPush earlier, RefusedPush later) {
+    private static boolean isSameRefusal(RefusedPush earlier, RefusedPush later) {
         return earlier.status() == later.status()
                 && earlier.key().equals(later.key())
                 && (later.key().isPresent() || earlier.request().equals(later.request()));

@@ -13,13 +13,13 @@ final class RefusalMetrics {
      * The number of recent pushes that are tracked to detect retries. A load balancer retries within seconds, so older
      * pushes are not needed.
      */
-    static final int REMEMBERED_MAX = 10_000;
+    static final int TRACKED_PUSHES_MAX = 10_000;
 
     private final Counter refused;
     private final Counter overLimit;
 
     /** The hashes of the most recent pushes that were rejected as unavailable, oldest first. */
-    private final Set<Long> unavailable = new LinkedHashSet<>();
+    private final Set<Long> unavailablePushes = new LinkedHashSet<>();
 
     RefusalMetrics(PrometheusRegistry registry) {
         refused = Counter.builder()
@@ -30,7 +30,7 @@ final class RefusalMetrics {
                 .register(registry);
         // An alert detects the first rejection only if the counter already exists with the value 0.
         for (RefusalReason reason : RefusalReason.values()) {
-            refused.initLabelValues(reason.label());
+            refused.initLabelValues(reason.metricLabel());
         }
         overLimit = Counter.builder()
                 .name("quorumgate_limit_refusals_total")
@@ -39,21 +39,21 @@ final class RefusalMetrics {
                 .register(registry);
     }
 
-    void count(RefusalReason reason, String path, String idempotencyKey) {
+    void record(RefusalReason reason, String path, String idempotencyKey) {
         // HAProxy adds an idempotency key to each push, and retries on the same node if no other node is left.
-        if (reason == RefusalReason.UNAVAILABLE && !idempotencyKey.isEmpty() && isRepeated(path, idempotencyKey)) {
+        if (reason == RefusalReason.UNAVAILABLE && !idempotencyKey.isEmpty() && trackAndDetectRetry(path, idempotencyKey)) {
             return;
         }
-        refused.labelValues(reason.label()).inc();
+        refused.labelValues(reason.metricLabel()).inc();
         if (reason == RefusalReason.STORE_LIMIT || reason == RefusalReason.RULE_LIMIT) {
             overLimit.inc();
         }
     }
 
-    private synchronized boolean isRepeated(String path, String idempotencyKey) {
-        boolean isNew = unavailable.add(Hash64.mix(Hash64.of(path), Hash64.of(idempotencyKey)));
-        if (unavailable.size() > REMEMBERED_MAX) {
-            unavailable.remove(unavailable.iterator().next());
+    private synchronized boolean trackAndDetectRetry(String path, String idempotencyKey) {
+        boolean isNew = unavailablePushes.add(Hash64.mix(Hash64.of(path), Hash64.of(idempotencyKey)));
+        if (unavailablePushes.size() > TRACKED_PUSHES_MAX) {
+            unavailablePushes.remove(unavailablePushes.iterator().next());
         }
         return !isNew;
     }

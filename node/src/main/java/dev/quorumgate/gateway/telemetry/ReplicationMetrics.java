@@ -33,41 +33,41 @@ final class ReplicationMetrics {
     }
 
     void register() {
-        counter(
+        registerCounter(
                 "quorumgate_raft_elections_total",
                 "Number of leader changes seen by this node, including the first leader after startup.",
                 ReplicationStatistics::elections);
-        counter(
+        registerCounter(
                 "quorumgate_raft_log_syncs_total",
                 "Raft log writes that were synced to disk.",
                 ReplicationStatistics::logSyncs);
-        gauge(
+        registerGauge(
                 "quorumgate_raft_longest_apply_seconds",
                 "Longest time that this node took to apply one log entry in the last five minutes. Pushes and scrapes wait meanwhile.",
-                now -> Optional.of(seconds(now.longestApply())));
-        gauge(
+                stats -> Optional.of(toSeconds(stats.longestApply())));
+        registerGauge(
                 "quorumgate_raft_log_sync_median_seconds",
                 "Median disk sync latency of recent Raft log writes.",
-                now -> Optional.of(seconds(now.logSyncMedian())));
-        gauge(
+                stats -> Optional.of(toSeconds(stats.logSyncMedian())));
+        registerGauge(
                 "quorumgate_raft_log_sync_p99_seconds",
                 "99th percentile disk sync latency of recent Raft log writes, including a write that is still in progress.",
-                now -> Optional.of(seconds(now.logSyncP99())));
-        gauge(
+                stats -> Optional.of(toSeconds(stats.logSyncP99())));
+        registerGauge(
                 "quorumgate_raft_snapshot_timestamp_seconds",
                 "Unix time when the newest snapshot of this node was written; absent if there is none.",
-                now -> now.snapshotMillis().isEmpty()
+                stats -> stats.snapshotMillis().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(now.snapshotMillis().getAsLong() / MILLIS_PER_SECOND));
-        gauge(
+                        : Optional.of(stats.snapshotMillis().getAsLong() / MILLIS_PER_SECOND));
+        registerGauge(
                 "quorumgate_store_bytes",
                 "Size of the live group store, in memory and on disk.",
-                now -> Optional.of((double) now.storeBytes()));
-        follower(
+                stats -> Optional.of((double) stats.storeBytes()));
+        registerFollowerGauge(
                 "quorumgate_raft_follower_lag_entries",
                 "On the leader: log entries that a member has not acknowledged.",
                 Follower::getLagEntries);
-        follower(
+        registerFollowerGauge(
                 "quorumgate_raft_follower_silence_seconds",
                 "On the leader: time since a member last responded.",
                 follower -> follower.getSilenceMillis() / MILLIS_PER_SECOND);
@@ -76,19 +76,19 @@ final class ReplicationMetrics {
                 .help("Time from proposing a log entry on this node as the leader until it was applied.")
                 .callback(callback -> statistics
                         .get()
-                        .ifPresent(now -> callback.call(now.commits(), seconds(now.commitTime()), Quantiles.EMPTY)))
+                        .ifPresent(stats -> callback.call(stats.commits(), toSeconds(stats.commitTime()), Quantiles.EMPTY)))
                 .register(registry);
     }
 
-    private void counter(String name, String help, ToDoubleFunction<ReplicationStatistics> value) {
+    private void registerCounter(String name, String help, ToDoubleFunction<ReplicationStatistics> value) {
         CounterWithCallback.builder()
                 .name(name)
                 .help(help)
-                .callback(callback -> statistics.get().ifPresent(now -> callback.call(value.applyAsDouble(now))))
+                .callback(callback -> statistics.get().ifPresent(stats -> callback.call(value.applyAsDouble(stats))))
                 .register(registry);
     }
 
-    private void gauge(String name, String help, Function<ReplicationStatistics, Optional<Double>> value) {
+    private void registerGauge(String name, String help, Function<ReplicationStatistics, Optional<Double>> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -96,24 +96,24 @@ final class ReplicationMetrics {
                 .register(registry);
     }
 
-    private void follower(String name, String help, ToDoubleFunction<Follower> value) {
+    private void registerFollowerGauge(String name, String help, ToDoubleFunction<Follower> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
                 .labelNames("member")
                 .callback(callback -> statistics
                         .get()
-                        .ifPresent(now -> now.followers().stream()
+                        .ifPresent(stats -> stats.followers().stream()
                                 // During a replacement, two members have the same name. Report only one of them.
                                 .collect(toMap(
                                         each -> NodeId.of(each.getPeerId()).name(),
                                         Function.identity(),
-                                        (old, coming) -> coming))
+                                        (first, second) -> second))
                                 .forEach((member, follower) -> callback.call(value.applyAsDouble(follower), member))))
                 .register(registry);
     }
 
-    private static double seconds(Duration duration) {
+    private static double toSeconds(Duration duration) {
         return duration.toNanos() / NANOS_PER_SECOND;
     }
 }

@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 
 /** Exposes the number of expired groups and series, and the time window for idempotency keys. */
 public final class RuleMetrics {
-    private final Counter expired;
+    private final Counter expiredGroups;
     private final Counter expiredSeries;
 
-    RuleMetrics(PrometheusRegistry registry, Supplier<StateView> latest, Supplier<TableQuota> quota) {
-        expired = Counter.builder()
+    RuleMetrics(PrometheusRegistry registry, Supplier<StateView> latestView, Supplier<TableQuota> quota) {
+        expiredGroups = Counter.builder()
                 .name("quorumgate_groups_expired_total")
                 .help("Groups whose metrics or push times expired while this node was the leader.")
                 .register(registry);
@@ -27,20 +27,20 @@ public final class RuleMetrics {
                 .name("quorumgate_idempotency_window_seconds")
                 .help("Time for which a retry with an Idempotency-Key is recognized.")
                 .callback(callback -> {
-                    StateView view = latest.get();
+                    StateView view = latestView.get();
                     callback.call((double) view.history()
-                            .keys()
-                            .window(view.position().timeNanos(), quota.get().keys())
+                            .idempotencyKeys()
+                            .deduplicationWindow(view.position().timeNanos(), quota.get().keys())
                             .toSeconds());
                 })
                 .register(registry);
     }
 
     /** Counts the groups or series that one step of the leader's expiry command has removed. */
-    public void countExpired(Command step, Outcome outcome) {
-        Outcome effect = Outcome.Unfinished.effectOf(outcome);
+    public void recordExpired(Command step, Outcome outcome) {
+        Outcome effect = Outcome.Unfinished.outcomeSoFar(outcome);
         if (effect instanceof Outcome.Accepted accepted) {
-            expired.inc(accepted.deletedGroups());
+            expiredGroups.inc(accepted.deletedGroups());
         } else if (effect instanceof Outcome.SeriesChanged changed
                 && step instanceof Command.ChangeSeries change
                 && change.action() == Command.SeriesAction.EXPIRE) {

@@ -21,16 +21,16 @@ import org.eclipse.jetty.server.Request;
  * every request, even if no route matches.
  */
 public final class AuthHandler implements Handler {
-    private static final String EARLY = Early.class.getName();
+    private static final String EARLY_DECISION_ATTRIBUTE = EarlyDecision.class.getName();
 
-    private final RequestAuthenticator admission;
+    private final RequestAuthenticator authenticator;
     private final Set<String> publicPaths;
     private final RequestBodies bodies;
 
-    private record Early(CompletableFuture<RequestAuthenticator.Decision> decision) {}
+    private record EarlyDecision(CompletableFuture<RequestAuthenticator.Decision> decision) {}
 
-    public AuthHandler(RequestAuthenticator admission, NodeConfig.Web web, RequestBodies bodies) {
-        this.admission = admission;
+    public AuthHandler(RequestAuthenticator authenticator, NodeConfig.Web web, RequestBodies bodies) {
+        this.authenticator = authenticator;
         this.bodies = bodies;
         this.publicPaths = web.publicHealth()
                 ? Set.of(
@@ -44,14 +44,14 @@ public final class AuthHandler implements Handler {
      * Authenticates a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} later
      * applies the same decision.
      */
-    public CompletableFuture<Boolean> decideEarly(Request request) {
-        CompletableFuture<RequestAuthenticator.Decision> decision = decide(request);
-        request.setAttribute(EARLY, new Early(decision));
-        return decision.thenApply(known -> known.denial().isEmpty());
+    public CompletableFuture<Boolean> authenticateBeforeRouting(Request request) {
+        CompletableFuture<RequestAuthenticator.Decision> decision = authenticate(request);
+        request.setAttribute(EARLY_DECISION_ATTRIBUTE, new EarlyDecision(decision));
+        return decision.thenApply(result -> result.denial().isEmpty());
     }
 
-    private CompletableFuture<RequestAuthenticator.Decision> decide(Request request) {
-        return admission.decide(
+    private CompletableFuture<RequestAuthenticator.Decision> authenticate(Request request) {
+        return authenticator.authenticate(
                 request.getHeaders().get(HttpHeader.AUTHORIZATION),
                 () -> Request.getRemoteAddr(request),
                 () -> clientCertificate(request));
@@ -59,18 +59,18 @@ public final class AuthHandler implements Handler {
 
     @Override
     public void handle(Context ctx) {
-        if (isPublic(ctx)) {
-            admission.config().headers().forEach(ctx::header);
+        if (isPublicHealthCheck(ctx)) {
+            authenticator.config().headers().forEach(ctx::header);
             return;
         }
-        Request request = Requests.sent(ctx);
+        Request request = Requests.originalRequest(ctx);
         CompletableFuture<RequestAuthenticator.Decision> decision =
-                request.getAttribute(EARLY) instanceof Early early ? early.decision : decide(request);
+                request.getAttribute(EARLY_DECISION_ATTRIBUTE) instanceof EarlyDecision early ? early.decision : authenticate(request);
         if (decision.isDone()) {
-            follow(decision.join(), ctx);
+            applyDecision(decision.join(), ctx);
         } else {
             // Continue on the request pool, because the password verifier's threads must not run the route.
-            ctx.future(() -> decision.thenAcceptAsync(known -> follow(known, ctx), Requests.pool(ctx)));
+            ctx.future(() -> decision.thenAcceptAsync(result -> applyDecision(result, ctx), Requests.threadPool(ctx)));
         }
     }
 
@@ -78,19 +78,19 @@ public final class AuthHandler implements Handler {
      * Returns whether the request is a health check that needs no authentication. The raw path must match exactly;
      * other encodings of the same route are not exempt.
      */
-    private boolean isPublic(Context ctx) {
+    private boolean isPublicHealthCheck(Context ctx) {
         return publicPaths.contains(Requests.rawPath(ctx)) && ctx.method().equals(HandlerType.GET);
     }
 
-    private void follow(RequestAuthenticator.Decision decision, Context ctx) {
+    private void applyDecision(RequestAuthenticator.Decision decision, Context ctx) {
         RequestAuthenticator.Denial denial = decision.denial().orElse(null);
         if (denial != RequestAuthenticator.Denial.RATE_LIMIT) {
-            admission.config().headers().forEach(ctx::header);
+            authenticator.config().headers().forEach(ctx::header);
         }
         if (denial == null) {
-            Requests.authenticate(ctx, decision.userNames());
+            Requests.setUserNames(ctx, decision.userNames());
         } else {
-            refuse(ctx, denial);
+            reject(ctx, denial);
         }
     }
 
@@ -105,14 +105,14 @@ public final class AuthHandler implements Handler {
     /**
      * Sends the error response and skips all remaining handlers, so the request is not counted in its route's metrics.
      */
-    private void refuse(Context ctx, RequestAuthenticator.Denial denial) {
+    private void reject(Context ctx, RequestAuthenticator.Denial denial) {
         if (denial == RequestAuthenticator.Denial.NO_PASSWORD) {
             ctx.header(Header.WWW_AUTHENTICATE, "Basic");
         } else if (denial == RequestAuthenticator.Denial.TOO_MANY_PASSWORDS) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         ctx.skipRemainingHandlers();
-        ErrorResponses.sendPlain(ctx, denial.status(), denial.text());
-        bodies.discardIfRefused(ctx);
+        ErrorResponses.sendPlain(ctx, denial.status(), denial.message());
+        bodies.discardIfRejected(ctx);
     }
 }

@@ -25,7 +25,7 @@ final class BasicCredentials {
      * Parses an {@code Authorization} header. Returns empty if the header is missing, is malformed, or has a scheme
      * other than Basic.
      */
-    static Optional<BasicCredentials> of(@Nullable String authorization) {
+    static Optional<BasicCredentials> parse(@Nullable String authorization) {
         if (authorization == null || !authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return Optional.empty();
         }

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * {@link RouteGuard#CORS} guard. Does nothing without that flag.
  *
  * <p>A browser can attach a saved password or a client certificate to a request from any page. Only an origin that the
- * flag {@link AllowedOrigins#names lists explicitly} may use these credentials, because a wildcard may match sites that
+ * flag {@link AllowedOrigins#isExplicitlyAllowed lists explicitly} may use these credentials, because a wildcard may match sites that
  * the operator has never seen.
  */
 public final class Cors {
@@ -35,7 +35,7 @@ public final class Cors {
      * How long browsers may cache a preflight response; this is Chromium's maximum. Each push is checked again, so a
      * cached preflight does not keep a removed origin allowed.
      */
-    private static final String PREFLIGHT_SECONDS = "7200";
+    private static final String PREFLIGHT_MAX_AGE_SECONDS = "7200";
 
     /**
      * Matches an {@code Origin} header as browsers send it. Other values are neither allowed nor echoed in a response.
@@ -65,13 +65,13 @@ public final class Cors {
     }
 
     /** Records a route if it has the CORS guard. All routes are added before the server starts. */
-    public void add(HandlerMetaInfo route) {
-        if (isOn() && route.getRoles().contains(RouteGuard.CORS)) {
+    public void onRouteAdded(HandlerMetaInfo route) {
+        if (isEnabled() && route.getRoles().contains(RouteGuard.CORS)) {
             routes.add(new Route(route.getHttpMethod().name(), new PathParser(route.getPath(), router)));
         }
     }
 
-    boolean isOn() {
+    boolean isEnabled() {
         return origins.isPresent();
     }
 
@@ -80,8 +80,8 @@ public final class Cors {
      * no credentials with them. They also bypass the rate limit, because a page cannot see a preflight's status, but
      * can see a 429 for the push itself.
      */
-    public void answerPreflight(Context ctx) {
-        if (!isOn() || !Requests.method(ctx).equals("OPTIONS") || ctx.header(Header.ORIGIN) == null) {
+    public void handlePreflight(Context ctx) {
+        if (!isEnabled() || !Requests.method(ctx).equals("OPTIONS") || ctx.header(Header.ORIGIN) == null) {
             return;
         }
         String method = Requests.header(ctx, Header.ACCESS_CONTROL_REQUEST_METHOD);
@@ -93,10 +93,10 @@ public final class Cors {
         if (addOriginHeaders(ctx)) {
             ctx.header(Header.ACCESS_CONTROL_ALLOW_METHODS, method);
             ctx.header(Header.ACCESS_CONTROL_ALLOW_HEADERS, REQUEST_HEADERS);
-            ctx.header(Header.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
-            PlainResponse.empty(ctx, 200);
+            ctx.header(Header.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE_SECONDS);
+            PlainResponse.sendEmpty(ctx, 200);
         } else {
-            PlainResponse.error(ctx, 403, notAllowed(ctx));
+            PlainResponse.sendError(ctx, 403, formatOriginError(ctx));
         }
     }
 
@@ -105,7 +105,7 @@ public final class Cors {
      * also read error responses.
      */
     public void addHeaders(Context ctx) {
-        if (isOn() && hasRoute(Requests.method(ctx), ctx) && addOriginHeaders(ctx)) {
+        if (isEnabled() && hasRoute(Requests.method(ctx), ctx) && addOriginHeaders(ctx)) {
             ctx.header(Header.ACCESS_CONTROL_EXPOSE_HEADERS, RESPONSE_HEADERS);
         }
     }
@@ -115,22 +115,22 @@ public final class Cors {
      * a simple POST without a preflight. If the node stored that push for a disallowed origin, the page would see a
      * failure, and a retry would count twice.
      */
-    void check(Context ctx) {
+    void checkCrossOriginPush(Context ctx) {
         String origin =
-                allowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, notAllowed(ctx)));
-        if (origins.orElseThrow().names(origin)) {
+                findAllowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, formatOriginError(ctx)));
+        if (origins.orElseThrow().isExplicitlyAllowed(origin)) {
             return;
         }
-        String unnamed = "--web.cors.origin does not list the origin " + origin
+        String messagePrefix = "--web.cors.origin does not list the origin " + origin
                 + " explicitly, so pages from that origin cannot use ";
         // A page cannot supply its own certificate, and browsers differ in when they omit the user's certificate.
-        if (AuthHandler.clientCertificate(Requests.sent(ctx)).isPresent()) {
-            throw new RequestException(RefusalReason.FORBIDDEN, unnamed + "the browser's client certificate");
+        if (AuthHandler.clientCertificate(Requests.originalRequest(ctx)).isPresent()) {
+            throw new RequestException(RefusalReason.FORBIDDEN, messagePrefix + "the browser's client certificate");
         }
-        if (!Requests.userNames(ctx).isEmpty() && !followsPreflight(ctx)) {
+        if (!Requests.userNames(ctx).isEmpty() && !requiresPreflight(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
-                    unnamed + "a password that the browser may have remembered. A page that sets Authorization itself"
+                    messagePrefix + "a password that the browser may have remembered. A page that sets Authorization itself"
                             + " must use PUT, or POST with Content-Type: application/octet-stream");
         }
     }
@@ -140,7 +140,7 @@ public final class Cors {
      * credentials, a password can only come from the page itself. {@code Idempotency-Key} does not prove a preflight,
      * because load balancers add that header.
      */
-    private static boolean followsPreflight(Context ctx) {
+    private static boolean requiresPreflight(Context ctx) {
         String type = Requests.header(ctx, Header.CONTENT_TYPE).toLowerCase(Locale.ROOT);
         return Requests.method(ctx).equals("PUT")
                 || PREFLIGHTED_TYPE.matcher(type).matches();
@@ -153,28 +153,28 @@ public final class Cors {
     /** Adds the CORS response headers for the request's origin, and returns whether the origin is allowed. */
     private boolean addOriginHeaders(Context ctx) {
         ctx.header(Header.VARY, Header.ORIGIN);
-        Optional<String> origin = allowedOrigin(ctx);
+        Optional<String> origin = findAllowedOrigin(ctx);
         origin.ifPresent(allowed -> ctx.header(Header.ACCESS_CONTROL_ALLOW_ORIGIN, allowed));
         // The Beacon API always includes credentials. Allowing them is harmless if the node has no authentication.
         WebConfig config = webConfig.get().config();
-        boolean isOpen = config.passwords().isEmpty() && !config.verifiesClients();
-        if (origin.filter(allowed -> isOpen || origins.orElseThrow().names(allowed))
+        boolean isAuthDisabled = config.passwords().isEmpty() && !config.verifiesClients();
+        if (origin.filter(allowed -> isAuthDisabled || origins.orElseThrow().isExplicitlyAllowed(allowed))
                 .isPresent()) {
             ctx.header(Header.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
         }
         return origin.isPresent();
     }
 
-    private Optional<String> allowedOrigin(Context ctx) {
-        return origin(ctx).filter(origins.orElseThrow()::allows);
+    private Optional<String> findAllowedOrigin(Context ctx) {
+        return parseOrigin(ctx).filter(origins.orElseThrow()::allows);
     }
 
-    private static Optional<String> origin(Context ctx) {
+    private static Optional<String> parseOrigin(Context ctx) {
         return Optional.ofNullable(ctx.header(Header.ORIGIN)).filter(ORIGIN.asMatchPredicate());
     }
 
-    private static String notAllowed(Context ctx) {
-        return origin(ctx)
+    private static String formatOriginError(Context ctx) {
+        return parseOrigin(ctx)
                 .map(origin -> "not stored: --web.cors.origin does not allow pushes from the origin " + origin)
                 .orElse("not stored: the push comes from a page on another site, and has no valid Origin header");
     }

@@ -19,24 +19,24 @@ import java.util.stream.Stream;
  * preflight. Non-browser clients are unaffected, because they do not send the checked headers.
  */
 public final class CsrfCheck {
-    private static final String SITE = "Sec-Fetch-Site";
-    private static final Set<String> OWN = Set.of("same-origin", "none");
+    private static final String SEC_FETCH_SITE = "Sec-Fetch-Site";
+    private static final Set<String> TRUSTED_FETCH_SITES = Set.of("same-origin", "none");
 
-    private final Optional<String> external;
+    private final Optional<String> externalAuthority;
 
     public CsrfCheck(NodeConfig.Web web) {
-        this.external = web.externalUrl().flatMap(CsrfCheck::ca);
+        this.externalAuthority = web.externalUrl().flatMap(CsrfCheck::parseUrlAuthority);
     }
 
-    void check(Context ctx) {
-        if (ctx.method().equals(HandlerType.GET) && ctx.header(SITE) == null && isBrowser(ctx)) {
+    void rejectIfCrossSite(Context ctx) {
+        if (ctx.method().equals(HandlerType.GET) && ctx.header(SEC_FETCH_SITE) == null && isBrowser(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
                     "over plain HTTP, browsers do not report which site triggered a request, so this request is not allowed to change data; use curl, or POST");
         }
         // A proxy may rewrite the host name, so rely on Origin alone only for requests that no preflight protects.
-        boolean isChecked = ctx.header(SITE) != null || Requests.method(ctx).equals("POST");
-        if (isChecked && isForeign(ctx)) {
+        boolean shouldCheck = ctx.header(SEC_FETCH_SITE) != null || Requests.method(ctx).equals("POST");
+        if (shouldCheck && isCrossOrigin(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
                     "the request comes from a page on another site. If the node is behind a proxy that changes the host name, start it with --web.external-url=https://HOST/PATH");
@@ -55,29 +55,29 @@ public final class CsrfCheck {
                         || Requests.header(ctx, Header.USER_AGENT).startsWith("Mozilla/"));
     }
 
-    boolean isForeign(Context ctx) {
-        String site = ctx.header(SITE);
+    boolean isCrossOrigin(Context ctx) {
+        String site = ctx.header(SEC_FETCH_SITE);
         if (site != null) {
-            return !OWN.contains(site);
+            return !TRUSTED_FETCH_SITES.contains(site);
         }
         // Browsers do not send Sec-Fetch-Site over plain HTTP.
         String origin = ctx.header("Origin");
-        return origin != null && !isOwn(origin, ctx);
+        return origin != null && !isSameOrigin(origin, ctx);
     }
 
-    private boolean isOwn(String origin, Context ctx) {
-        Optional<String> ca = ca(origin);
-        return ca.isPresent()
-                && Stream.of(Requests.authority(ctx), Optional.ofNullable(ctx.header("X-Forwarded-Host")), external)
+    private boolean isSameOrigin(String origin, Context ctx) {
+        Optional<String> authority = parseUrlAuthority(origin);
+        return authority.isPresent()
+                && Stream.of(Requests.authority(ctx), Optional.ofNullable(ctx.header("X-Forwarded-Host")), externalAuthority)
                         .flatMap(Optional::stream)
-                        .anyMatch(ca.get()::equalsIgnoreCase);
+                        .anyMatch(authority.get()::equalsIgnoreCase);
     }
 
     /**
      * Returns a URL's {@code host:port} as it would appear in a {@code Host} header, or empty if the URL is invalid or
      * has no host.
      */
-    private static Optional<String> ca(String url) {
+    private static Optional<String> parseUrlAuthority(String url) {
         try {
             return Optional.ofNullable(new URI(url).getRawAuthority());
         } catch (URISyntaxException e) {

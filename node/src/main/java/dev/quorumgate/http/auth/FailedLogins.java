@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class FailedLogins {
     private static final Logger logger = LoggerFactory.getLogger(FailedLogins.class);
 
-    private final RateLimit warnings = new RateLimit(Duration.ofMinutes(1), 1, System::nanoTime);
+    private final RateLimit warningRateLimit = new RateLimit(Duration.ofMinutes(1), 1, System::nanoTime);
     private final AtomicLong total = new AtomicLong();
     private final NodeMetrics metrics;
 
@@ -26,10 +26,10 @@ final class FailedLogins {
      * @param user the user name, or empty if the user does not exist. Unknown names are not logged, because people type
      *     passwords into that field
      */
-    void add(Optional<String> user, String address) {
-        metrics.countFailedLogin();
+    void record(Optional<String> user, String address) {
+        metrics.recordFailedLogin();
         long count = total.incrementAndGet();
-        if (warnings.tryAcquire()) {
+        if (warningRateLimit.tryAcquire()) {
             logger.atWarn()
                     .addKeyValue("user", user.orElse("(unknown)"))
                     .addKeyValue("source", address)

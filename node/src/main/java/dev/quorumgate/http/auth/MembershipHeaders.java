@@ -29,8 +29,8 @@ public final class MembershipHeaders {
         this.cluster = cluster;
     }
 
-    public void refuseIfSingle(Context ctx) {
-        Optional<String> refusal = refusal(ctx.header(EXPECT));
+    public void enforceExpectedMembership(Context ctx) {
+        Optional<String> refusal = findRefusalReason(ctx.header(EXPECT));
         if (refusal.isPresent()) {
             throw new RequestException(RefusalReason.UNAVAILABLE, refusal.get());
         }
@@ -39,15 +39,15 @@ public final class MembershipHeaders {
     /**
      * Returns why a request with the given {@link #EXPECT} header value must be rejected, or empty if it may proceed.
      */
-    public Optional<String> refusal(@Nullable String expected) {
-        return "member".equalsIgnoreCase(expected) && cluster.isSingleNode().getAsBoolean()
+    public Optional<String> findRefusalReason(@Nullable String expectHeader) {
+        return "member".equalsIgnoreCase(expectHeader) && cluster.isSingleNode().getAsBoolean()
                 ? Optional.of(
                         "not stored: this is a single node, but the load balancer expects a member of a cluster; join the node to the cluster, or configure the load balancer for a single node")
                 : Optional.empty();
     }
 
     /** Adds the node name and cluster ID headers to the response, for {@code doctor --http}. */
-    public void identify(Context ctx) {
+    public void addIdentityHeaders(Context ctx) {
         ctx.header(NODE, nodeName).header(CLUSTER_ID, cluster.id().get());
     }
 }

@@ -35,25 +35,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class PasswordVerifier implements AutoCloseable {
     private static final int QUEUE_MAX = 256;
-    private static final int QUEUE_OF_UNKNOWN_USERS_MAX = 16;
+    private static final int UNKNOWN_USERS_QUEUE_MAX = 16;
 
     /** The total number of pending verifications above which each queue of an existing user accepts only one. */
-    private static final int WAITING_MAX = 2000;
+    private static final int PENDING_MAX = 2000;
 
-    private static final int KEPT_MAX = 1000;
+    private static final int CACHE_SIZE_MAX = 1000;
 
     /** The assumed duration of a password verification, until one has been measured. */
-    private static final long FIRST_GUESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long INITIAL_DURATION_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The name of the queue that all unknown users share. It cannot be a user name, because it contains a colon. */
-    private static final String UNKNOWN_USERS = ":";
+    private static final String UNKNOWN_USERS_QUEUE = ":";
 
     private static final String MAC = "HmacSHA256";
 
     /** The dummy bcrypt digest for unknown users. The result of verifying against it is ignored. */
     private static final String UNKNOWN_USER_DIGEST = ".".repeat(53);
 
-    enum Verdict {
+    enum Result {
         RIGHT,
         WRONG,
         /** The password was not verified, because too many attempts for the same user and client address are queued. */
@@ -61,63 +61,63 @@ final class PasswordVerifier implements AutoCloseable {
     }
 
     /** A queued password verification. Tasks for existing users run first, and otherwise in submission order. */
-    private final class Waiting implements Runnable, Comparable<Waiting> {
-        private final Question question;
+    private final class VerificationTask implements Runnable, Comparable<VerificationTask> {
+        private final CacheKey cacheKey;
         private final byte[] password;
         private final String hash;
-        private final boolean isKnown;
-        private final long number = asked.getAndIncrement();
-        private final CompletableFuture<Verdict> verdict;
+        private final boolean userExists;
+        private final long sequence = nextSequence.getAndIncrement();
+        private final CompletableFuture<Result> future;
 
-        Waiting(Question question, byte[] password, String hash, boolean isKnown, CompletableFuture<Verdict> verdict) {
-            this.question = question;
+        VerificationTask(CacheKey cacheKey, byte[] password, String hash, boolean userExists, CompletableFuture<Result> future) {
+            this.cacheKey = cacheKey;
             this.password = password;
             this.hash = hash;
-            this.isKnown = isKnown;
-            this.verdict = verdict;
+            this.userExists = userExists;
+            this.future = future;
         }
 
         @Override
-        public int compareTo(Waiting other) {
-            return isKnown == other.isKnown ? Long.compare(number, other.number) : isKnown ? -1 : 1;
+        public int compareTo(VerificationTask other) {
+            return userExists == other.userExists ? Long.compare(sequence, other.sequence) : userExists ? -1 : 1;
         }
 
         @Override
         public void run() {
             try {
-                long begin = System.nanoTime();
-                boolean matches = comparing.matches(password, hash);
-                lastNanos = System.nanoTime() - begin;
-                Verdict result = matches && isKnown ? Verdict.RIGHT : Verdict.WRONG;
-                keep(question, result);
-                verdict.complete(result);
+                long startNanos = System.nanoTime();
+                boolean matches = hashMatcher.matches(password, hash);
+                lastDurationNanos = System.nanoTime() - startNanos;
+                Result result = matches && userExists ? Result.RIGHT : Result.WRONG;
+                cacheResult(cacheKey, result);
+                future.complete(result);
             } catch (RuntimeException | Error e) {
-                verdict.completeExceptionally(e);
+                future.completeExceptionally(e);
             }
         }
     }
 
     /** A keyed hash of the user name, password and stored hash, so that the caches hold no passwords. */
-    private record Question(ByteBuffer hash) {}
+    private record CacheKey(ByteBuffer hash) {}
 
-    private final SecretKeySpec key;
-    private final Comparing comparing;
-    private final ThreadPoolExecutor threads;
-    private final AtomicLong asked = new AtomicLong();
-    private volatile long lastNanos = FIRST_GUESS_NANOS;
-    private final ConcurrentHashMap<Question, CompletableFuture<Verdict>> underWay = new ConcurrentHashMap<>();
+    private final SecretKeySpec hmacKey;
+    private final HashMatcher hashMatcher;
+    private final ThreadPoolExecutor executor;
+    private final AtomicLong nextSequence = new AtomicLong();
+    private volatile long lastDurationNanos = INITIAL_DURATION_NANOS;
+    private final ConcurrentHashMap<CacheKey, CompletableFuture<Result>> inFlight = new ConcurrentHashMap<>();
     /**
-     * The pending verifications, by user and client address. Unknown users share the queue {@link #UNKNOWN_USERS}.
+     * The pending verifications, by user and client address. Unknown users share the queue {@link #UNKNOWN_USERS_QUEUE}.
      * Guarded by {@code this}.
      */
-    private final Map<String, Deque<Supplier<Waiting>>> queues = new HashMap<>();
+    private final Map<String, Deque<Supplier<VerificationTask>>> queues = new HashMap<>();
 
     // Separate caches, so that wrong guesses cannot evict valid credentials.
-    private final Map<Question, Verdict> right = kept();
-    private final Map<Question, Verdict> wrong = kept();
+    private final Map<CacheKey, Result> successCache = newLruCache();
+    private final Map<CacheKey, Result> failureCache = newLruCache();
 
     /** Tests whether a password matches a hash. Slow by design. */
-    interface Comparing {
+    interface HashMatcher {
         boolean matches(byte[] password, String hash);
     }
 
@@ -125,27 +125,27 @@ final class PasswordVerifier implements AutoCloseable {
         this(PasswordVerifier::matches, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
 
-    PasswordVerifier(Comparing comparing, int atOnce) {
-        this.comparing = comparing;
+    PasswordVerifier(HashMatcher hashMatcher, int threadCount) {
+        this.hashMatcher = hashMatcher;
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
-        key = new SecretKeySpec(random, MAC);
-        threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), task -> {
+        hmacKey = new SecretKeySpec(random, MAC);
+        executor = new ThreadPoolExecutor(threadCount, threadCount, 10, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), task -> {
             Thread thread = new Thread(task, "passwords");
             thread.setDaemon(true);
             return thread;
         });
-        threads.allowCoreThreadTimeOut(true);
+        executor.allowCoreThreadTimeOut(true);
     }
 
     private static boolean matches(byte[] password, String hash) {
-        boolean isSha256 = SaltedSha256.isOne(hash);
+        boolean isSha256 = SaltedSha256.isValidHash(hash);
         // Run bcrypt for SHA-256 hashes too, so that guessing is no faster and timing does not reveal which users
         // exist.
-        String slow = isSha256 ? unknownUserHash(Map.of()) : hash;
+        String bcryptHash = isSha256 ? buildDummyHash(Map.of()) : hash;
         boolean isVerified = BCrypt.verifyer(
                         BCrypt.Version.VERSION_2A, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
-                .verify(password, slow.getBytes(StandardCharsets.ISO_8859_1))
+                .verify(password, bcryptHash.getBytes(StandardCharsets.ISO_8859_1))
                 .verified;
         return isSha256 ? SaltedSha256.matches(password, hash) : isVerified;
     }
@@ -156,122 +156,122 @@ final class PasswordVerifier implements AutoCloseable {
      *
      * @param hashes the password hashes, by user name
      */
-    CompletableFuture<Verdict> check(Map<String, Secret> hashes, BasicCredentials credentials, String address) {
+    CompletableFuture<Result> verify(Map<String, Secret> hashes, BasicCredentials credentials, String address) {
         Secret hash = hashes.get(credentials.user());
-        boolean isKnown = hash != null;
+        boolean userExists = hash != null;
         // Do the same work for unknown users, so that timing does not reveal which users exist.
-        String compared = hash != null ? hash.text() : unknownUserHash(hashes);
-        Question question = question(credentials, compared);
-        Verdict known = kept(question);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
+        String expectedHash = hash != null ? hash.text() : buildDummyHash(hashes);
+        CacheKey cacheKey = computeCacheKey(credentials, expectedHash);
+        Result cached = findCachedResult(cacheKey);
+        if (cached != null) {
+            return CompletableFuture.completedFuture(cached);
         }
-        CompletableFuture<Verdict> mine = new CompletableFuture<>();
-        CompletableFuture<Verdict> others = underWay.putIfAbsent(question, mine);
-        if (others != null) {
-            return others;
+        CompletableFuture<Result> future = new CompletableFuture<>();
+        CompletableFuture<Result> existing = inFlight.putIfAbsent(cacheKey, future);
+        if (existing != null) {
+            return existing;
         }
-        Futures.whenDone(mine, (verdict, failure) -> underWay.remove(question));
-        String queue = isKnown ? credentials.user() + ":" + address : UNKNOWN_USERS;
-        if (enqueue(queue, () -> new Waiting(question, credentials.password(), compared, isKnown, mine))) {
-            return mine;
+        Futures.whenDone(future, (result, failure) -> inFlight.remove(cacheKey));
+        String queueName = userExists ? credentials.user() + ":" + address : UNKNOWN_USERS_QUEUE;
+        if (enqueue(queueName, () -> new VerificationTask(cacheKey, credentials.password(), expectedHash, userExists, future))) {
+            return future;
         }
-        return mine.completeOnTimeout(isKnown ? Verdict.TOO_MANY : Verdict.WRONG, lastNanos, TimeUnit.NANOSECONDS);
+        return future.completeOnTimeout(userExists ? Result.TOO_MANY : Result.WRONG, lastDurationNanos, TimeUnit.NANOSECONDS);
     }
 
     /**
      * Adds a verification to the named queue, or returns false if the queue is full. Only the head of each queue is
      * submitted to the executor.
      */
-    private synchronized boolean enqueue(String name, Supplier<Waiting> check) {
-        Deque<Supplier<Waiting>> queue = queues.computeIfAbsent(name, any -> new ArrayDeque<>());
-        int room = QUEUE_OF_UNKNOWN_USERS_MAX;
-if (!name.equals(UNKNOWN_USERS)) {
-room = underWay.size() > WAITING_MAX ? 1 : QUEUE_MAX;
+    private synchronized boolean enqueue(String name, Supplier<VerificationTask> task) {
+        Deque<Supplier<VerificationTask>> queue = queues.computeIfAbsent(name, any -> new ArrayDeque<>());
+        int capacity = UNKNOWN_USERS_QUEUE_MAX;
+if (!name.equals(UNKNOWN_USERS_QUEUE)) {
+capacity = inFlight.size() > PENDING_MAX ? 1 : QUEUE_MAX;
 }
-        if (queue.size() >= room) {
+        if (queue.size() >= capacity) {
             return false;
         }
-        queue.add(check);
+        queue.add(task);
         if (queue.size() == 1) {
-            startFirst(name, queue);
+            submitQueueHead(name, queue);
         }
         return true;
     }
 
-    private void startFirst(String name, Deque<Supplier<Waiting>> queue) {
-        Waiting first = queue.element().get();
-        Futures.whenDone(first.verdict, (verdict, failure) -> advance(name, queue));
-        threads.execute(first);
+    private void submitQueueHead(String name, Deque<Supplier<VerificationTask>> queue) {
+        VerificationTask head = queue.element().get();
+        Futures.whenDone(head.future, (result, failure) -> advanceQueue(name, queue));
+        executor.execute(head);
     }
 
-    private synchronized void advance(String name, Deque<Supplier<Waiting>> queue) {
+    private synchronized void advanceQueue(String name, Deque<Supplier<VerificationTask>> queue) {
         queue.remove();
-        if (queue.isEmpty() || threads.isShutdown()) {
+        if (queue.isEmpty() || executor.isShutdown()) {
             queues.remove(name);
         } else {
-            startFirst(name, queue);
+            submitQueueHead(name, queue);
         }
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 
-    private @Nullable Verdict kept(Question question) {
-        synchronized (right) {
-            Verdict verdict = right.get(question);
-            if (verdict != null) {
-                return verdict;
+    private @Nullable Result findCachedResult(CacheKey cacheKey) {
+        synchronized (successCache) {
+            Result result = successCache.get(cacheKey);
+            if (result != null) {
+                return result;
             }
         }
-        synchronized (wrong) {
-            return wrong.get(question);
+        synchronized (failureCache) {
+            return failureCache.get(cacheKey);
         }
     }
 
-    private void keep(Question question, Verdict verdict) {
-        Map<Question, Verdict> kept = verdict == Verdict.RIGHT ? right : wrong;
-        synchronized (kept) {
-            kept.put(question, verdict);
+    private void cacheResult(CacheKey cacheKey, Result result) {
+        Map<CacheKey, Result> cache = result == Result.RIGHT ? successCache : failureCache;
+        synchronized (cache) {
+            cache.put(cacheKey, result);
         }
     }
 
-    private Question question(BasicCredentials credentials, String hash) {
+    private CacheKey computeCacheKey(BasicCredentials credentials, String hash) {
         try {
             Mac mac = Mac.getInstance(MAC);
-            mac.init(key);
+            mac.init(hmacKey);
             byte[] user = credentials.user().getBytes(StandardCharsets.UTF_8);
             mac.update(ByteBuffer.allocate(4).putInt(user.length).array());
             mac.update(user);
             mac.update(hash.getBytes(StandardCharsets.ISO_8859_1));
             mac.update((byte) 0);
             mac.update(credentials.password());
-            return new Question(ByteBuffer.wrap(mac.doFinal()));
+            return new CacheKey(ByteBuffer.wrap(mac.doFinal()));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + MAC, e);
         }
     }
 
     /** Returns a dummy hash for unknown users, which takes as long to verify as the slowest configured bcrypt hash. */
-    private static String unknownUserHash(Map<String, Secret> hashes) {
+    private static String buildDummyHash(Map<String, Secret> hashes) {
         return "$2y$"
                 + hashes.values().stream()
-                        .filter(hash -> !SaltedSha256.isOne(hash.text()))
+                        .filter(hash -> !SaltedSha256.isValidHash(hash.text()))
                         .map(hash -> hash.text().substring(4, 6))
                         .max(String::compareTo)
                         .orElse("10")
                 + "$" + UNKNOWN_USER_DIGEST;
     }
 
-    private static Map<Question, Verdict> kept() {
+    private static Map<CacheKey, Result> newLruCache() {
         return new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1L;
 
             @Override
-            protected boolean removeEldestEntry(Map.Entry<Question, Verdict> eldest) {
-                return size() > KEPT_MAX;
+            protected boolean removeEldestEntry(Map.Entry<CacheKey, Result> eldest) {
+                return size() > CACHE_SIZE_MAX;
             }
         };
     }

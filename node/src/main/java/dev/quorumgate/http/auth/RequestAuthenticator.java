@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class RequestAuthenticator implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RequestAuthenticator.class);
 
-    private final Supplier<WebConfigFile.State> state;
-    private final PasswordVerifier passwords = new PasswordVerifier();
+    private final Supplier<WebConfigFile.State> webConfig;
+    private final PasswordVerifier passwordVerifier = new PasswordVerifier();
     private final Optional<RateLimit> rateLimit;
-    private final FailedLogins failures;
+    private final FailedLogins failedLogins;
 
     /** The reason why a request is rejected, with its HTTP status and message. */
     public enum Denial {
@@ -34,19 +34,19 @@ public final class RequestAuthenticator implements AutoCloseable {
         TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon");
 
         private final int status;
-        private final String text;
+        private final String message;
 
-        Denial(int status, String text) {
+        Denial(int status, String message) {
             this.status = status;
-            this.text = text;
+            this.message = message;
         }
 
         public int status() {
             return status;
         }
 
-        public String text() {
-            return text;
+        public String message() {
+            return message;
         }
     }
 
@@ -69,19 +69,19 @@ public final class RequestAuthenticator implements AutoCloseable {
     /**
      * Creates the authenticator.
      *
-     * @param state supplies the current web configuration. The rate limit is read only once, at startup
+     * @param webConfig supplies the current web configuration. The rate limit is read only once, at startup
      */
-    public RequestAuthenticator(Supplier<WebConfigFile.State> state, NodeMetrics metrics) {
-        this.state = state;
-        this.failures = new FailedLogins(metrics);
-        this.rateLimit = state.get()
+    public RequestAuthenticator(Supplier<WebConfigFile.State> webConfig, NodeMetrics metrics) {
+        this.webConfig = webConfig;
+        this.failedLogins = new FailedLogins(metrics);
+        this.rateLimit = webConfig.get()
                 .config()
                 .rateLimit()
                 .map(limit -> new RateLimit(limit.interval(), limit.burst(), System::nanoTime));
     }
 
     WebConfig config() {
-        return state.get().config();
+        return webConfig.get().config();
     }
 
     /**
@@ -91,41 +91,41 @@ public final class RequestAuthenticator implements AutoCloseable {
      * @param authorization the {@code Authorization} header, or null if it is absent
      * @param certificate supplies the certificate that the client presented, if any
      */
-    public CompletableFuture<Decision> decide(
+    public CompletableFuture<Decision> authenticate(
             @Nullable String authorization, Supplier<String> address, Supplier<Optional<X509Certificate>> certificate) {
-        WebConfigFile.State now = state.get();
+        WebConfigFile.State current = webConfig.get();
         if (rateLimit.isPresent() && !rateLimit.get().tryAcquire()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
         }
-        if (now.config().passwords().isEmpty()) {
-            Optional<X509Certificate> verified = now.config().verifiesClients() ? certificate.get() : Optional.empty();
+        if (current.config().passwords().isEmpty()) {
+            Optional<X509Certificate> verified = current.config().verifiesClients() ? certificate.get() : Optional.empty();
             return CompletableFuture.completedFuture(Decision.admit(
                     verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
         }
-        return BasicCredentials.of(authorization)
-                .map(credentials -> check(now.config(), credentials, address.get()))
-                .orElseGet(() -> CompletableFuture.completedFuture(unauthorized(address.get())));
+        return BasicCredentials.parse(authorization)
+                .map(credentials -> checkPassword(current.config(), credentials, address.get()))
+                .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(address.get())));
     }
 
-    private CompletableFuture<Decision> check(WebConfig config, BasicCredentials credentials, String address) {
-        return passwords.check(config.passwords(), credentials, address).thenApply(verdict -> {
-            if (verdict == PasswordVerifier.Verdict.RIGHT) {
+    private CompletableFuture<Decision> checkPassword(WebConfig config, BasicCredentials credentials, String address) {
+        return passwordVerifier.verify(config.passwords(), credentials, address).thenApply(result -> {
+            if (result == PasswordVerifier.Result.RIGHT) {
                 return Decision.admit(List.of(credentials.user()));
             }
-            failures.add(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
-            return verdict == PasswordVerifier.Verdict.WRONG
-                    ? unauthorized(address)
+            failedLogins.record(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
+            return result == PasswordVerifier.Result.WRONG
+                    ? denyUnauthorized(address)
                     : Decision.deny(Denial.TOO_MANY_PASSWORDS);
         });
     }
 
-    private static Decision unauthorized(String address) {
+    private static Decision denyUnauthorized(String address) {
         logger.debug("missing or wrong password from {}", address);
         return Decision.deny(Denial.NO_PASSWORD);
     }
 
     @Override
     public void close() {
-        passwords.close();
+        passwordVerifier.close();
     }
 }

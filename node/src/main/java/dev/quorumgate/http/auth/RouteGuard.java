@@ -36,19 +36,19 @@ public enum RouteGuard implements RouteRole {
      * Rejects a request that fails one of its route's guards. Uses this node's local copy of the rules, so no quorum is
      * needed.
      */
-    public static void check(Context ctx, StateReader reader, CsrfCheck csrf, Cors cors) {
+    public static void enforce(Context ctx, StateReader reader, CsrfCheck csrf, Cors cors) {
         Set<RouteRole> guards = ctx.routeRoles();
         if (guards.contains(ADMIN)) {
-            AccessControl.refuse(Requests.permissions(ctx, reader.latest()).denialForAll(Permission.ADMIN));
+            AccessControl.rejectIfDenied(Requests.permissions(ctx, reader.latestView()).checkForAllGroups(Permission.ADMIN));
         }
-        if (guards.contains(CORS) && cors.isOn()) {
-            if (csrf.isForeign(ctx)) {
-                cors.check(ctx);
+        if (guards.contains(CORS) && cors.isEnabled()) {
+            if (csrf.isCrossOrigin(ctx)) {
+                cors.checkCrossOriginPush(ctx);
             }
         } else if (guards.contains(SAME_SITE)
                 || (guards.contains(SAME_SITE_IF_AUTHENTICATED)
                         && !Requests.userNames(ctx).isEmpty())) {
-            csrf.check(ctx);
+            csrf.rejectIfCrossSite(ctx);
         }
     }
 }

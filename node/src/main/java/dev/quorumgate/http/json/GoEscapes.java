@@ -17,17 +17,17 @@ final class GoEscapes extends CharacterEscapes {
     private static final SerializableString LINE_SEPARATOR = new SerializedString("\\u2028");
     private static final SerializableString PARAGRAPH_SEPARATOR = new SerializedString("\\u2029");
 
-    private final int[] ascii = standardAsciiEscapesForJSON();
+    private final int[] asciiEscapes = standardAsciiEscapesForJSON();
 
     GoEscapes() {
-        ascii['<'] = ESCAPE_CUSTOM;
-        ascii['>'] = ESCAPE_CUSTOM;
-        ascii['&'] = ESCAPE_CUSTOM;
+        asciiEscapes['<'] = ESCAPE_CUSTOM;
+        asciiEscapes['>'] = ESCAPE_CUSTOM;
+        asciiEscapes['&'] = ESCAPE_CUSTOM;
     }
 
     @Override
     public int[] getEscapeCodesForAscii() {
-        return ascii.clone();
+        return asciiEscapes.clone();
     }
 
     /**

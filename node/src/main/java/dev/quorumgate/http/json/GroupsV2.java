@@ -20,36 +20,36 @@ import tools.jackson.core.JsonGenerator;
 /** Builds the {@code /api/v2} JSON responses for listing, reading and deleting groups. Times are in UTC. */
 public final class GroupsV2 {
     /** The maximum number of groups listed in a dry-run response. */
-    private static final int NAMED_MAX = 100;
+    private static final int LISTED_GROUPS_MAX = 100;
 
     private static final String APPLIED_INDEX = "applied_index";
 
     private final JsonGenerator json;
-    private final NameRules names;
+    private final NameRules nameRules;
     private final Timestamps timestamps = new Timestamps(ZoneOffset.UTC);
 
-    private GroupsV2(JsonGenerator json, NameRules names) {
+    private GroupsV2(JsonGenerator json, NameRules nameRules) {
         this.json = json;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
     /**
      * Builds one page of the list of groups that match the query.
      *
-     * @param names the label name rules, which determine how a group's URL path is encoded
+     * @param nameRules the label name rules, which determine how a group's URL path is encoded
      * @throws SelectorTooExpensiveException if matching the query's regular expressions takes too long
      */
-    public static JsonDocument list(StateView view, GroupQuery query, NameRules names)
+    public static JsonDocument buildGroupList(StateView view, GroupQuery query, NameRules nameRules)
             throws SelectorTooExpensiveException {
         GroupPage page = GroupPage.of(view, query);
         return JsonDocument.of(json -> {
-            GroupsV2 groups = new GroupsV2(json, names);
+            GroupsV2 writer = new GroupsV2(json, nameRules);
             json.writeStartObject();
             json.writeName("groups").writeStartArray();
             for (Group group : page.groups()) {
                 json.writeStartObject();
-                groups.writeSummary(group);
-                groups.write(GroupRules.of(view, group));
+                writer.writeSummary(group);
+                writer.writeRules(GroupRules.of(view, group));
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -63,23 +63,23 @@ public final class GroupsV2 {
     /**
      * Builds the response that describes one group and its metric families.
      *
-     * @param values true to include each family's series and their values
+     * @param includeValues true to include each family's series and their values
      */
-    public static JsonDocument one(StateView view, Group group, boolean values, NameRules names) {
+    public static JsonDocument buildGroupDetails(StateView view, Group group, boolean includeValues, NameRules nameRules) {
         return JsonDocument.of(json -> {
-            GroupsV2 groups = new GroupsV2(json, names);
+            GroupsV2 writer = new GroupsV2(json, nameRules);
             json.writeStartObject();
-            groups.writeSummary(group);
-            groups.write(GroupRules.of(view, group));
+            writer.writeSummary(group);
+            writer.writeRules(GroupRules.of(view, group));
             json.writeName("families").writeStartArray();
-            group.families().all().forEach(held -> groups.write(held, values));
+            group.families().toList().forEach(groupFamily -> writer.writeFamily(groupFamily, includeValues));
             json.writeEndArray();
             json.writeNumberProperty(APPLIED_INDEX, view.position().appliedIndex());
             json.writeEndObject();
         });
     }
 
-    public static Optional<Group> find(StateView view, GroupingKey key) {
+    public static Optional<Group> findGroup(StateView view, GroupingKey key) {
         return Optional.ofNullable(view.byKey().get(key));
     }
 
@@ -88,7 +88,7 @@ public final class GroupsV2 {
      *
      * @param isPartial true if the client may delete groups that it may not scrape, which the list omits
      */
-    public static JsonDocument wouldDelete(StateView view, List<Group> matching, boolean isPartial, NameRules names) {
+    public static JsonDocument buildDeletionPreview(StateView view, List<Group> matching, boolean isPartial, NameRules nameRules) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);
@@ -97,9 +97,9 @@ public final class GroupsV2 {
             }
             json.writeNumberProperty("matching", matching.size());
             json.writeName("groups").writeStartArray();
-            for (Group group : matching.subList(0, Math.min(NAMED_MAX, matching.size()))) {
+            for (Group group : matching.subList(0, Math.min(LISTED_GROUPS_MAX, matching.size()))) {
                 json.writeStartObject();
-                writeName(json, group.key(), names);
+                writeLabelsAndPath(json, group.key(), nameRules);
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -108,10 +108,10 @@ public final class GroupsV2 {
         });
     }
 
-    public static JsonDocument deleted(long groups, int notRestorable) {
+    public static JsonDocument buildDeletionResult(long deletedCount, int notRestorable) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
-            json.writeNumberProperty("deleted", groups);
+            json.writeNumberProperty("deleted", deletedCount);
             if (notRestorable > 0) {
                 json.writeNumberProperty("not_restorable", notRestorable);
             }
@@ -123,10 +123,10 @@ public final class GroupsV2 {
      * Writes a group's {@code labels} and {@code path} properties. The path is null if no URL path can identify the
      * group.
      */
-    static void writeName(JsonGenerator json, GroupingKey key, NameRules names) {
+    static void writeLabelsAndPath(JsonGenerator json, GroupingKey key, NameRules nameRules) {
         MetricJson.writeLabels(json, key.labels());
         json.writeName("path");
-        GroupPath.of(key, names).ifPresentOrElse(json::writeString, json::writeNull);
+        GroupPath.of(key, nameRules).ifPresentOrElse(json::writeString, json::writeNull);
     }
 
     private static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
@@ -142,7 +142,7 @@ public final class GroupsV2 {
     }
 
     private void writeSummary(Group group) {
-        writeName(json, group.key(), names);
+        writeLabelsAndPath(json, group.key(), nameRules);
         json.writeName("push_time");
         if (group.pushTimeNanos() == 0) {
             json.writeNull();
@@ -161,12 +161,12 @@ public final class GroupsV2 {
         }
     }
 
-    private void write(GroupRules rules) {
+    private void writeRules(GroupRules rules) {
         json.writeBooleanProperty("aggregated", rules.isSum());
         json.writeStringProperty(
                 "expiry_time", rules.expiry().map(timestamps::format).orElse(null));
         json.writeName("rules").writeStartArray();
-        for (GroupRules.Applied rule : rules.applied()) {
+        for (GroupRules.AppliedRule rule : rules.appliedRules()) {
             json.writeStartObject();
             json.writeNumberProperty("number", rule.number());
             json.writeStringProperty("match", rule.selector());
@@ -178,19 +178,19 @@ public final class GroupsV2 {
         json.writeEndArray();
     }
 
-    private void write(GroupFamily held, boolean values) {
-        MetricFamily family = held.family();
+    private void writeFamily(GroupFamily groupFamily, boolean includeValues) {
+        MetricFamily family = groupFamily.family();
         json.writeStartObject();
         json.writeStringProperty("name", family.name());
-        json.writeStringProperty("type", family.type().word());
+        json.writeStringProperty("type", family.type().lowerCaseName());
         json.writeStringProperty("help", family.metadata().help().orElse(""));
         json.writeStringProperty("unit", family.metadata().unit().orElse(""));
         json.writeNumberProperty("series_count", family.metricCount());
         json.writeNumberProperty("bytes", family.byteCount());
-        json.writeStringProperty("push_time", timestamps.format(held.pushedAtNanos()));
-        if (values) {
+        json.writeStringProperty("push_time", timestamps.format(groupFamily.pushedAtNanos()));
+        if (includeValues) {
             json.writeName("metrics");
-            MetricJson.writeAll(json, family);
+            MetricJson.writeSeriesArray(json, family);
         }
         json.writeEndObject();
     }

@@ -19,20 +19,20 @@ import tools.jackson.core.JsonGenerator;
 
 /** Builds the {@code /api/v2} JSON responses for jobs and refused pushes. Times are in UTC. */
 public final class JobsV2 {
-    private static final int NAMED_MAX = 100;
+    private static final int LISTED_GROUPS_MAX = 100;
 
     private JobsV2() {}
 
-    public static JsonDocument jobs(
-            StateView view, ClusterView members, JobQuery query, JobEvaluator judge, JobList jobs) {
-        Timestamps times = new Timestamps(ZoneOffset.UTC);
+    public static JsonDocument buildJobList(
+            StateView view, ClusterView members, JobQuery query, JobEvaluator evaluator, JobList jobs) {
+        Timestamps timestamps = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("jobs").writeStartArray();
-            page(query, judge, jobs).forEach(job -> write(json, job, times));
+            selectPage(query, evaluator, jobs).forEach(job -> writeJob(json, job, timestamps));
             json.writeEndArray();
             json.writeNumberProperty("total", jobs.size());
-            writeUnreachable(json, members);
+            writeUnreachableMembers(json, members);
             json.writeNumberProperty("applied_index", view.position().appliedIndex());
             json.writeEndObject();
         });
@@ -42,9 +42,9 @@ public final class JobsV2 {
      * Returns the requested page of jobs. Checks and run output are included only if the query names a job, because
      * they would make a list too large.
      */
-    public static List<Job> page(JobQuery query, JobEvaluator judge, JobList jobs) {
+    public static List<Job> selectPage(JobQuery query, JobEvaluator evaluator, JobList jobs) {
         return jobs.page(query.offset(), query.limit()).stream()
-                .map(job -> query.job().isEmpty() ? job : judge.job(job.name()).orElse(job))
+                .map(job -> query.job().isEmpty() ? job : evaluator.findJob(job.name()).orElse(job))
                 .toList();
     }
 
@@ -52,11 +52,11 @@ public final class JobsV2 {
      * Builds one element of the job list. The CLI also uses this method, so that its JSON output always matches the
      * API.
      */
-    public static JsonDocument job(Job job) {
-        return JsonDocument.of(json -> write(json, job, new Timestamps(ZoneOffset.UTC)));
+    public static JsonDocument buildJobEntry(Job job) {
+        return JsonDocument.of(json -> writeJob(json, job, new Timestamps(ZoneOffset.UTC)));
     }
 
-    public static JsonDocument wouldRetire(StateView view, Retirement.Preview preview) {
+    public static JsonDocument buildRetirementPreview(StateView view, Retirement.Preview preview) {
         return JsonDocument.of(json -> {
             json.writeStartObject().writeBooleanProperty("dry_run", true);
             if (preview.isPartial()) {
@@ -64,22 +64,22 @@ public final class JobsV2 {
             }
             json.writeNumberProperty("matching", preview.keys().size());
             json.writeName("groups").writeStartArray();
-            preview.keys().stream().limit(NAMED_MAX).forEach(key -> writeGroup(json, key));
+            preview.keys().stream().limit(LISTED_GROUPS_MAX).forEach(key -> writeGroupingKey(json, key));
             json.writeEndArray();
-            writeTexts(json, "warnings", preview.warnings());
+            writeStringArray(json, "warnings", preview.warnings());
             json.writeNumberProperty("applied_index", view.position().appliedIndex());
             json.writeEndObject();
         });
     }
 
-    public static JsonDocument retired(Retirement.Done done) {
+    public static JsonDocument buildRetirementResult(Retirement.Result result) {
         return JsonDocument.of(json -> {
-            json.writeStartObject().writeNumberProperty("deleted", done.groups());
-            if (done.notRestorable() > 0) {
-                json.writeNumberProperty("not_restorable", done.notRestorable());
+            json.writeStartObject().writeNumberProperty("deleted", result.groups());
+            if (result.notRestorable() > 0) {
+                json.writeNumberProperty("not_restorable", result.notRestorable());
             }
-            done.deletion().ifPresent(id -> json.writeNumberProperty("deletion", id));
-            writeTexts(json, "warnings", done.warnings());
+            result.deletionId().ifPresent(id -> json.writeNumberProperty("deletion", id));
+            writeStringArray(json, "warnings", result.warnings());
             json.writeEndObject();
         });
     }
@@ -89,86 +89,86 @@ public final class JobsV2 {
      *
      * @param job the job name, or an empty string for all jobs
      */
-    public static JsonDocument refusedPushes(ClusterView members, String job) {
-        Timestamps times = new Timestamps(ZoneOffset.UTC);
+    public static JsonDocument buildRefusedPushList(ClusterView members, String job) {
+        Timestamps timestamps = new Timestamps(ZoneOffset.UTC);
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("refused_pushes").writeStartArray();
-            members.refusedPushes(job).forEach(push -> write(json, push, times));
+            members.refusedPushes(job).forEach(push -> writeRefusedPush(json, push, timestamps));
             json.writeEndArray();
-            writeUnreachable(json, members);
+            writeUnreachableMembers(json, members);
             json.writeEndObject();
         });
     }
 
-    private static void write(JsonGenerator json, Job job, Timestamps times) {
+    private static void writeJob(JsonGenerator json, Job job, Timestamps timestamps) {
         json.writeStartObject();
         json.writeStringProperty("job", job.name());
-        json.writeStringProperty("state", job.state().word());
+        json.writeStringProperty("state", job.state().lowerCaseName());
         json.writeStringProperty("explanation", job.explanation());
         json.writeNumberProperty("check_count", job.checkCount());
-        json.writeNumberProperty("group_count", job.groups());
-        json.writeNumberProperty("failing_group_count", job.failingGroups());
-        json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : times.format(job.pushTimeNanos()));
+        json.writeNumberProperty("group_count", job.groupCount());
+        json.writeNumberProperty("failing_group_count", job.failingCheckCount());
+        json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : timestamps.format(job.pushTimeNanos()));
         json.writeStringProperty(
-                "last_success_time", job.lastSuccess().map(times::format).orElse(null));
+                "last_success_time", job.lastSuccess().map(timestamps::format).orElse(null));
         json.writeName("schedule");
-        job.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
+        job.expectation().ifPresentOrElse(expectation -> writeSchedule(json, expectation, timestamps), json::writeNull);
         json.writeName("last_failure");
-        job.failure().ifPresentOrElse(fault -> write(json, fault, times), json::writeNull);
+        job.failure().ifPresentOrElse(failure -> writeFailure(json, failure, timestamps), json::writeNull);
         json.writeName("last_output");
-        job.lastOutput().ifPresentOrElse(fault -> writeOutput(json, fault, times), json::writeNull);
+        job.lastOutput().ifPresentOrElse(failure -> writeRunOutput(json, failure, timestamps), json::writeNull);
         json.writeStringProperty(
-                "running_since", job.runningSince().map(times::format).orElse(null));
-        write(json, job.silent(), times);
+                "running_since", job.runningSince().map(timestamps::format).orElse(null));
+        writeOverdueGroups(json, job.overdueChecks(), timestamps);
         json.writeName("runs").writeStartArray();
         job.runs()
-                .forEach(run -> write(json, run, /* withOutput= */ !job.checks().isEmpty(), times));
+                .forEach(run -> writeRun(json, run, /* withOutput= */ !job.checks().isEmpty(), timestamps));
         json.writeEndArray();
-        writeFlakyAndSettings(json, job, times);
+        writeFlakyGroupsAndSettings(json, job, timestamps);
         json.writeName("warnings").writeStartArray();
         job.warnings()
-                .forEach(each -> json.writeStartObject()
-                        .writeStringProperty("time", times.format(each.timeNanos()))
-                        .writeStringProperty("text", each.warning().text())
+                .forEach(entry -> json.writeStartObject()
+                        .writeStringProperty("time", timestamps.format(entry.timeNanos()))
+                        .writeStringProperty("text", entry.warning().formatMessage())
                         .writeEndObject());
         json.writeEndArray();
         json.writeStringProperty("suggested_rule", job.suggestedRule().orElse(null));
         if (!job.checks().isEmpty()) {
-            writeTexts(json, "grouping_notes", job.groupingNotes());
+            writeStringArray(json, "grouping_notes", job.groupingHints());
             json.writeName("checks").writeStartArray();
-            job.checks().forEach(check -> write(json, check, times));
+            job.checks().forEach(check -> writeCheck(json, check, timestamps));
             json.writeEndArray();
         }
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Job.CheckState check, Timestamps times) {
+    private static void writeCheck(JsonGenerator json, Job.CheckState check, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("id", Label.format(check.address().labels()));
-        MetricJson.writeLabels(json, check.address().labels());
-        json.writeStringProperty("state", check.state().word());
+        json.writeStringProperty("id", Label.format(check.checkKey().labels()));
+        MetricJson.writeLabels(json, check.checkKey().labels());
+        json.writeStringProperty("state", check.state().lowerCaseName());
         json.writeStringProperty("explanation", check.explanation());
-        writeGroup(json.writeName("last_group"), check.lastGroup());
-        json.writeStringProperty("push_time", check.lastRunNanos() == 0 ? null : times.format(check.lastRunNanos()));
+        writeGroupingKey(json.writeName("last_group"), check.lastGroup());
+        json.writeStringProperty("push_time", check.lastRunNanos() == 0 ? null : timestamps.format(check.lastRunNanos()));
         json.writeStringProperty(
-                "last_success_time", check.lastSuccess().map(times::format).orElse(null));
+                "last_success_time", check.lastSuccess().map(timestamps::format).orElse(null));
         json.writeName("schedule");
-        check.expectation().ifPresentOrElse(expectation -> write(json, expectation, times), json::writeNull);
+        check.expectation().ifPresentOrElse(expectation -> writeSchedule(json, expectation, timestamps), json::writeNull);
         json.writeName("last_failure");
-        check.failure().ifPresentOrElse(fault -> write(json, fault, times), json::writeNull);
-        json.writeStringProperty("flaky", check.flaky().map(Job.Flaky::reason).orElse(null));
-        json.writeBooleanProperty("silent", check.isSilent());
+        check.failure().ifPresentOrElse(failure -> writeFailure(json, failure, timestamps), json::writeNull);
+        json.writeStringProperty("flaky", check.flapping().map(Job.FlappingCheck::reason).orElse(null));
+        json.writeBooleanProperty("silent", check.hasMissedSharedSchedule());
         json.writeStringProperty(
-                "running_since", check.runningSince().map(times::format).orElse(null));
+                "running_since", check.runningSince().map(timestamps::format).orElse(null));
         json.writeName("runs").writeStartArray();
-        check.runs().forEach(run -> write(json, run, /* withOutput= */ true, times));
+        check.runs().forEach(run -> writeRun(json, run, /* withOutput= */ true, timestamps));
         json.writeEndArray().writeName("description");
-        check.description().ifPresentOrElse(known -> write(json, known, times), json::writeNull);
+        check.pingSettings().ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
         json.writeName("advice").writeStartArray();
         check.advice()
                 .forEach(advice -> json.writeStartObject()
-                        .writeStringProperty("text", advice.sentence())
+                        .writeStringProperty("text", advice.message())
                         .writeStringProperty("parameter", advice.parameter())
                         .writeStringProperty("rule", advice.rule())
                         .writeEndObject());
@@ -176,14 +176,14 @@ public final class JobsV2 {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Job.Expectation expectation, Timestamps times) {
+    private static void writeSchedule(JsonGenerator json, Job.Expectation expectation, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("source", expectation.source());
-        json.writeStringProperty("origin", expectation.origin().word());
-        expectation.rule().ifPresent(number -> json.writeNumberProperty("rule", number));
+        json.writeStringProperty("source", expectation.scheduleSource());
+        json.writeStringProperty("origin", expectation.origin().lowerCaseName());
+        expectation.ruleNumber().ifPresent(number -> json.writeNumberProperty("rule", number));
         expectation.grace().ifPresent(grace -> json.writeNumberProperty("grace_seconds", grace.toSeconds()));
         json.writeStringProperty(
-                "grace_origin", expectation.graceOrigin().map(Job.Origin::word).orElse("default"));
+                "grace_origin", expectation.graceOrigin().map(Job.Origin::lowerCaseName).orElse("default"));
         expectation.cron().ifPresent(cron -> {
             json.writeStringProperty("cron", cron.cron().toString());
             json.writeStringProperty("timezone", cron.zone().getId());
@@ -191,65 +191,65 @@ public final class JobsV2 {
         json.writeNumberProperty(
                 "interval_seconds", expectation.schedule().interval().toSeconds());
         json.writeBooleanProperty("regular", expectation.schedule().isRegular());
-        json.writeStringProperty("next_time", times.format(expectation.due().expectedAt()));
-        json.writeStringProperty("due_time", times.format(expectation.due().overdueAt()));
+        json.writeStringProperty("next_time", timestamps.format(expectation.due().expectedAt()));
+        json.writeStringProperty("due_time", timestamps.format(expectation.due().overdueAt()));
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, FailureCause fault, Timestamps times) {
+    private static void writeFailure(JsonGenerator json, FailureCause failure, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("time", times.format(fault.timeNanos()));
-        json.writeStringProperty("reason", fault.reason());
-        json.writeStringProperty("source", fault.source());
-        json.writeStringProperty("cause", fault.cause().word());
-        writeUnlessEmpty(json, "host", fault.host());
-        MetricJson.writeLabels(json, fault.key().labels());
+        json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
+        json.writeStringProperty("reason", failure.reason());
+        json.writeStringProperty("source", failure.source());
+        json.writeStringProperty("cause", failure.cause().lowerCaseName());
+        writeUnlessEmpty(json, "host", failure.host());
+        MetricJson.writeLabels(json, failure.key().labels());
         json.writeEndObject();
     }
 
-    private static void writeFlakyAndSettings(JsonGenerator json, Job job, Timestamps times) {
+    private static void writeFlakyGroupsAndSettings(JsonGenerator json, Job job, Timestamps timestamps) {
         json.writeName("flaky_groups").writeStartArray();
-        for (Job.Flaky group : job.flaky()) {
+        for (Job.FlappingCheck group : job.flapping()) {
             MetricJson.writeLabels(json.writeStartObject(), group.key().labels());
             json.writeStringProperty("reason", group.reason()).writeEndObject();
         }
         json.writeEndArray().writeName("description");
-        job.description().ifPresentOrElse(known -> write(json, known, times), json::writeNull);
+        job.pingSettings().ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
     }
 
-    private static void write(JsonGenerator json, Job.Description description, Timestamps times) {
+    private static void writePingSettings(JsonGenerator json, Job.DeclaredSettings description, Timestamps timestamps) {
         MetricJson.writeLabels(json.writeStartObject(), description.key().labels());
-        json.writeStringProperty("time", times.format(description.sinceNanos()));
+        json.writeStringProperty("time", timestamps.format(description.sinceNanos()));
         json.writeStringProperty("source", description.source());
-        writeTexts(json, "settings", RuleKey.describe(description.settings()));
+        writeStringArray(json, "settings", RuleKey.describe(description.settings()));
         json.writeEndObject();
     }
 
-    private static void writeOutput(JsonGenerator json, FailureCause fault, Timestamps times) {
+    private static void writeRunOutput(JsonGenerator json, FailureCause failure, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("time", times.format(fault.timeNanos()));
-        MetricJson.writeLabels(json, fault.key().labels());
-        json.writeStringProperty("text", fault.output());
+        json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
+        MetricJson.writeLabels(json, failure.key().labels());
+        json.writeStringProperty("text", failure.output());
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, Job.SilentGroups silent, Timestamps times) {
-        json.writeNumberProperty("overdue_group_count", silent.count());
+    private static void writeOverdueGroups(JsonGenerator json, Job.OverdueChecks overdueGroups, Timestamps timestamps) {
+        json.writeNumberProperty("overdue_group_count", overdueGroups.count());
         json.writeName("overdue_groups").writeStartArray();
-        for (Job.Silent group : silent.first()) {
+        for (Job.OverdueCheck group : overdueGroups.oldest()) {
             json.writeStartObject();
             MetricJson.writeLabels(json, group.key().labels());
             json.writeStringProperty(
-                    "push_time", group.lastRunNanos() == 0 ? null : times.format(group.lastRunNanos()));
+                    "push_time", group.lastRunNanos() == 0 ? null : timestamps.format(group.lastRunNanos()));
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    private static void write(JsonGenerator json, PastRun run, boolean withOutput, Timestamps times) {
+    private static void writeRun(JsonGenerator json, PastRun run, boolean withOutput, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("time", times.format(run.time()));
-        json.writeStringProperty("result", run.result().word());
+        json.writeStringProperty("time", timestamps.format(run.time()));
+        json.writeStringProperty("result", run.result().lowerCaseName());
         run.duration().ifPresent(duration -> json.writeNumberProperty("duration_seconds", duration.toMillis() / 1e3));
         run.group().ifPresent(key -> MetricJson.writeLabels(json, key.labels()));
         writeUnlessEmpty(json, "reason", run.reason());
@@ -258,9 +258,9 @@ public final class JobsV2 {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, RefusedPush push, Timestamps times) {
+    private static void writeRefusedPush(JsonGenerator json, RefusedPush push, Timestamps timestamps) {
         json.writeStartObject();
-        json.writeStringProperty("time", times.format(push.time()));
+        json.writeStringProperty("time", timestamps.format(push.time()));
         json.writeStringProperty("node", push.node());
         json.writeStringProperty("source", push.source());
         json.writeStringProperty("request", push.request());
@@ -271,24 +271,24 @@ public final class JobsV2 {
         json.writeEndObject();
     }
 
-    private static void writeUnreachable(JsonGenerator json, ClusterView members) {
-        writeTexts(json, "unreachable_members", members.silentNames());
+    private static void writeUnreachableMembers(JsonGenerator json, ClusterView members) {
+        writeStringArray(json, "unreachable_members", members.unreachableMemberNames());
     }
 
-    private static void writeGroup(JsonGenerator json, GroupingKey key) {
+    private static void writeGroupingKey(JsonGenerator json, GroupingKey key) {
         MetricJson.writeLabels(json.writeStartObject(), key.labels());
         json.writeEndObject();
     }
 
-    private static void writeTexts(JsonGenerator json, String name, List<String> texts) {
+    private static void writeStringArray(JsonGenerator json, String name, List<String> values) {
         json.writeName(name).writeStartArray();
-        texts.forEach(json::writeString);
+        values.forEach(json::writeString);
         json.writeEndArray();
     }
 
-    private static void writeUnlessEmpty(JsonGenerator json, String name, String text) {
-        if (!text.isEmpty()) {
-            json.writeStringProperty(name, text);
+    private static void writeUnlessEmpty(JsonGenerator json, String name, String value) {
+        if (!value.isEmpty()) {
+            json.writeStringProperty(name, value);
         }
     }
 }

@@ -24,16 +24,16 @@ import tools.jackson.core.JsonGenerator;
  */
 final class MetricJson {
     /** The maximum number of buckets or quantiles sorted in memory at once. */
-    private static final int SORTED_MAX = 4096;
+    private static final int SORT_CHUNK_SIZE = 4096;
 
     private MetricJson() {}
 
     /** Writes all series of a family as a JSON array. */
-    static void writeAll(JsonGenerator json, MetricFamily family) {
+    static void writeSeriesArray(JsonGenerator json, MetricFamily family) {
         json.writeStartArray();
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             json.writeStartObject();
-            write(json, family.type(), metric.labels(), metric);
+            writeSeries(json, family.type(), metric.labels(), metric);
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -52,87 +52,87 @@ final class MetricJson {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, MetricType type, List<Label> labels, MetricCursor metric) {
+    private static void writeSeries(JsonGenerator json, MetricType type, List<Label> labels, MetricCursor metric) {
         switch (type) {
             case COUNTER, GAUGE, UNTYPED ->
-                writePlain(json, labels, StoredMetric.number(type, StoredMetric.decode(metric)));
+                writeScalar(json, labels, StoredMetric.scalarValue(type, StoredMetric.decode(metric)));
             case SUMMARY -> writeSummary(json, labels, new StoredDistribution(type, metric));
             case HISTOGRAM, GAUGE_HISTOGRAM -> writeHistogram(json, labels, new StoredDistribution(type, metric));
         }
     }
 
-    private static void writePlain(JsonGenerator json, List<Label> labels, double value) {
+    private static void writeScalar(JsonGenerator json, List<Label> labels, double value) {
         writeLabels(json, labels);
-        json.writeStringProperty("value", Numbers.format(value));
+        json.writeStringProperty("value", SampleValueFormat.format(value));
     }
 
     private static void writeSummary(JsonGenerator json, List<Label> labels, StoredDistribution summary) {
         json.writeStringProperty(
-                "count", Long.toUnsignedString(summary.numbers().getSampleCount()));
+                "count", Long.toUnsignedString(summary.scalarFields().getSampleCount()));
         writeLabels(json, labels);
-        writeMap(
+        writeSortedByBound(
                 json,
                 "quantiles",
                 summary.quantiles(),
                 Quantile::getQuantile,
-                quantile -> Numbers.format(quantile.getValue()));
-        json.writeStringProperty("sum", Numbers.format(summary.numbers().getSampleSum()));
+                quantile -> SampleValueFormat.format(quantile.getValue()));
+        json.writeStringProperty("sum", SampleValueFormat.format(summary.scalarFields().getSampleSum()));
     }
 
     private static void writeHistogram(JsonGenerator json, List<Label> labels, StoredDistribution histogram) {
         if (NativeBucketRows.isNative(histogram)) {
             json.writeName("buckets").writeStartArray();
-            NativeBucketRows.forEach(histogram, row -> writeRow(json, row));
+            NativeBucketRows.forEach(histogram, row -> writeNativeBucket(json, row));
             json.writeEndArray();
         } else {
-            writeMap(
+            writeSortedByBound(
                     json,
                     "buckets",
                     histogram.buckets(),
                     Bucket::getUpperBound,
-                    bucket -> Numbers.formatCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
+                    bucket -> SampleValueFormat.formatCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
         }
-        Histogram numbers = histogram.numbers();
-        json.writeStringProperty("count", Numbers.formatCount(numbers.getSampleCountFloat(), numbers.getSampleCount()));
+        Histogram scalars = histogram.scalarFields();
+        json.writeStringProperty("count", SampleValueFormat.formatCount(scalars.getSampleCountFloat(), scalars.getSampleCount()));
         writeLabels(json, labels);
-        json.writeStringProperty("sum", Numbers.format(numbers.getSampleSum()));
+        json.writeStringProperty("sum", SampleValueFormat.format(scalars.getSampleSum()));
     }
 
-    private static void writeRow(JsonGenerator json, NativeBucketRows.Row row) {
+    private static void writeNativeBucket(JsonGenerator json, NativeBucketRows.Row row) {
         json.writeStartArray();
-        json.writeNumber(row.rule());
-        json.writeString(Numbers.format(row.lower()));
-        json.writeString(Numbers.format(row.upper()));
+        json.writeNumber(row.boundaryRule());
+        json.writeString(SampleValueFormat.format(row.lower()));
+        json.writeString(SampleValueFormat.format(row.upper()));
         json.writeString(row.count());
         json.writeEndArray();
     }
 
     /**
      * Writes buckets or quantiles as a JSON object whose keys are their formatted bounds, in string order. To limit
-     * memory use, makes one pass over {@code elements} for every {@link #SORTED_MAX} keys.
+     * memory use, makes one pass over {@code elements} for every {@link #SORT_CHUNK_SIZE} keys.
      */
-    private static <T> void writeMap(
+    private static <T> void writeSortedByBound(
             JsonGenerator json,
             String name,
             Iterable<T> elements,
             ToDoubleFunction<T> bound,
             Function<T, String> value) {
         json.writeName(name).writeStartObject();
-        NavigableMap<String, T> part = new TreeMap<>();
+        NavigableMap<String, T> chunk = new TreeMap<>();
         do {
-            String written = part.isEmpty() ? "" : part.lastKey();
-            part.clear();
+            String lastWrittenKey = chunk.isEmpty() ? "" : chunk.lastKey();
+            chunk.clear();
             for (T element : elements) {
-                String key = Numbers.format(bound.applyAsDouble(element));
-                if (key.compareTo(written) > 0 && (part.size() < SORTED_MAX || key.compareTo(part.lastKey()) <= 0)) {
-                    part.put(key, element);
-                    if (part.size() > SORTED_MAX) {
-                        part.pollLastEntry();
+                String key = SampleValueFormat.format(bound.applyAsDouble(element));
+                if (key.compareTo(lastWrittenKey) > 0 && (chunk.size() < SORT_CHUNK_SIZE || key.compareTo(chunk.lastKey()) <= 0)) {
+                    chunk.put(key, element);
+                    if (chunk.size() > SORT_CHUNK_SIZE) {
+                        chunk.pollLastEntry();
                     }
                 }
             }
-            part.forEach((key, element) -> json.writeStringProperty(key, value.apply(element)));
-        } while (part.size() == SORTED_MAX);
+            chunk.forEach((key, element) -> json.writeStringProperty(key, value.apply(element)));
+        } while (chunk.size() == SORT_CHUNK_SIZE);
         json.writeEndObject();
     }
 }

@@ -20,7 +20,7 @@ import tools.jackson.core.JsonGenerator;
 public final class MetricsV1 {
     private static final String LABELS = "labels";
     private static final String LAST_PUSH_SUCCESSFUL = "last_push_successful";
-    private static final List<String> FIXED =
+    private static final List<String> FIXED_KEYS =
             List.of(LABELS, LAST_PUSH_SUCCESSFUL, TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name());
 
     private final JsonGenerator json;
@@ -32,19 +32,19 @@ public final class MetricsV1 {
     }
 
     /** Returns a document with all groups of the state view, and with times in {@code zone}. */
-    public static JsonDocument of(StateView groups, ZoneId zone) {
-        return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(groups));
+    public static JsonDocument of(StateView view, ZoneId zone) {
+        return EnvelopeV1.of(json -> new MetricsV1(json, zone).writeGroups(view));
     }
 
-    private void writeGroups(StateView groups) {
+    private void writeGroups(StateView view) {
         json.writeStartArray();
-        groups.byKey().forEachEntry((key, group) -> write(group));
+        view.byKey().forEachEntry((key, group) -> writeGroup(group));
         json.writeEndArray();
     }
 
-    private void write(Group group) {
+    private void writeGroup(Group group) {
         List<String> keys = Stream.concat(
-                        group.familyNames().stream().filter(name -> !FIXED.contains(name)), FIXED.stream())
+                        group.familyNames().stream().filter(name -> !FIXED_KEYS.contains(name)), FIXED_KEYS.stream())
                 .sorted(CodePointOrder.INSTANCE)
                 .toList();
         json.writeStartObject();
@@ -54,7 +54,7 @@ public final class MetricsV1 {
                 case LAST_PUSH_SUCCESSFUL -> json.writeBooleanProperty(key, group.isLastPushSuccessful());
                 default ->
                     Optional.ofNullable(group.family(key))
-                            .ifPresent(held -> write(held.family(), writtenAt(group, held)));
+                            .ifPresent(groupFamily -> writeFamily(groupFamily.family(), lastWriteTimeNanos(group, groupFamily)));
             }
         }
         json.writeEndObject();
@@ -64,21 +64,21 @@ public final class MetricsV1 {
      * Returns a family's last write time in Unix nanoseconds. The generated push time and failure time gauges have no
      * stored write time, so theirs is derived from the group.
      */
-    private static long writtenAt(Group group, GroupFamily held) {
-        if (!TimeFamilies.reserves(held.family().name())) {
-            return held.pushedAtNanos();
+    private static long lastWriteTimeNanos(Group group, GroupFamily groupFamily) {
+        if (!TimeFamilies.isReservedName(groupFamily.family().name())) {
+            return groupFamily.pushedAtNanos();
         }
-        long pushed = group.pushTimeNanos();
-        long failed = group.failure().timeNanos();
-        boolean isPushTime = held.family().name().equals(TimeFamilies.PUSH_TIME.name());
+        long pushNanos = group.pushTimeNanos();
+        long failureNanos = group.failure().timeNanos();
+        boolean isPushTime = groupFamily.family().name().equals(TimeFamilies.PUSH_TIME.name());
         // Both gauges exist from the first push on, even if that push failed.
         if (isPushTime) {
-            return pushed == 0 ? failed : pushed;
+            return pushNanos == 0 ? failureNanos : pushNanos;
         }
-        return failed == 0 ? pushed : failed;
+        return failureNanos == 0 ? pushNanos : failureNanos;
     }
 
-    private void write(MetricFamily family, long writtenAtNanos) {
+    private void writeFamily(MetricFamily family, long writtenAtNanos) {
         json.writeName(family.name()).writeStartObject();
         json.writeStringProperty("time_stamp", timestamps.format(writtenAtNanos));
         json.writeStringProperty("type", family.type().name());
@@ -87,7 +87,7 @@ public final class MetricsV1 {
                 .filter(help -> !help.isEmpty())
                 .ifPresent(help -> json.writeStringProperty("help", help));
         json.writeName("metrics");
-        MetricJson.writeAll(json, family);
+        MetricJson.writeSeriesArray(json, family);
         json.writeEndObject();
     }
 }

@@ -18,66 +18,66 @@ public final class NativeBucketRows {
     private static final int INCLUSIVE = 3;
 
     /** The maximum number of negative buckets buffered at once to reverse their order. */
-    private static final int REVERSED_MAX = 4096;
+    private static final int REVERSE_CHUNK_SIZE = 4096;
 
     private NativeBucketRows() {}
 
     /**
      * A non-empty bucket of a native histogram.
      *
-     * @param rule the Pushgateway's code for which bounds are inclusive: 0 for the upper bound, 1 for the lower bound,
+     * @param boundaryRule the Pushgateway's code for which bounds are inclusive: 0 for the upper bound, 1 for the lower bound,
      *     3 for both
      * @param count the formatted observation count, which is an integer except in float histograms
      */
-    public record Row(int rule, double lower, double upper, String count) {}
+    public record Row(int boundaryRule, double lower, double upper, String count) {}
 
     /**
      * Returns true if the histogram has native bucket spans, in which case the Pushgateway shows native buckets instead
      * of classic buckets.
      */
     public static boolean isNative(StoredDistribution histogram) {
-        return histogram.positive().spans().iterator().hasNext()
-                || histogram.negative().spans().iterator().hasNext();
+        return histogram.positiveBuckets().spans().iterator().hasNext()
+                || histogram.negativeBuckets().spans().iterator().hasNext();
     }
 
     /** Visits the non-empty buckets of a native histogram in ascending order. */
     public static void forEach(StoredDistribution histogram, Consumer<Row> action) {
-        Histogram numbers = histogram.numbers();
-        boolean floats = numbers.getSampleCountFloat() > 0 || numbers.getZeroCountFloat() > 0;
-        int schema = numbers.getSchema();
-        forEachNegative(histogram.negative(), floats, schema, action);
-        double threshold = numbers.getZeroThreshold();
-        String zeros =
-                floats ? Numbers.format(numbers.getZeroCountFloat()) : Long.toUnsignedString(numbers.getZeroCount());
-        if (!zeros.equals("0")) {
-            action.accept(new Row(INCLUSIVE, -threshold, threshold, zeros));
+        Histogram scalars = histogram.scalarFields();
+        boolean hasFloatCounts = scalars.getSampleCountFloat() > 0 || scalars.getZeroCountFloat() > 0;
+        int schema = scalars.getSchema();
+        forEachNegativeBucket(histogram.negativeBuckets(), hasFloatCounts, schema, action);
+        double threshold = scalars.getZeroThreshold();
+        String zeroCount =
+                hasFloatCounts ? SampleValueFormat.format(scalars.getZeroCountFloat()) : Long.toUnsignedString(scalars.getZeroCount());
+        if (!zeroCount.equals("0")) {
+            action.accept(new Row(INCLUSIVE, -threshold, threshold, zeroCount));
         }
-        for (Buckets bucket = new Buckets(histogram.positive(), floats); bucket.next(); ) {
+        for (BucketCursor bucket = new BucketCursor(histogram.positiveBuckets(), hasFloatCounts); bucket.next(); ) {
             action.accept(new Row(
                     LOWER_EXCLUSIVE,
-                    NativeBounds.upper(bucket.index - 1, schema),
-                    NativeBounds.upper(bucket.index, schema),
-                    bucket.count()));
+                    NativeBucketBounds.upperBound(bucket.index - 1, schema),
+                    NativeBucketBounds.upperBound(bucket.index, schema),
+                    bucket.formatCount()));
         }
     }
 
     /** Visits the negative buckets in ascending order, which is the reverse of their stored order. */
-    private static void forEachNegative(
-            StoredDistribution.Side side, boolean floats, int schema, Consumer<Row> action) {
+    private static void forEachNegativeBucket(
+            StoredDistribution.NativeBuckets side, boolean hasFloatCounts, int schema, Consumer<Row> action) {
         int count = 0;
-        for (Buckets bucket = new Buckets(side, floats); bucket.next(); ) {
+        for (BucketCursor bucket = new BucketCursor(side, hasFloatCounts); bucket.next(); ) {
             count++;
         }
-        for (int end = count; end > 0; end -= REVERSED_MAX) {
+        for (int end = count; end > 0; end -= REVERSE_CHUNK_SIZE) {
             Deque<Row> rows = new ArrayDeque<>();
-            Buckets bucket = new Buckets(side, floats);
+            BucketCursor bucket = new BucketCursor(side, hasFloatCounts);
             for (int i = 0; i < end && bucket.next(); i++) {
-                if (i >= end - REVERSED_MAX) {
+                if (i >= end - REVERSE_CHUNK_SIZE) {
                     rows.push(new Row(
                             UPPER_EXCLUSIVE,
-                            -NativeBounds.upper(bucket.index, schema),
-                            -NativeBounds.upper(bucket.index - 1, schema),
-                            bucket.count()));
+                            -NativeBucketBounds.upperBound(bucket.index, schema),
+                            -NativeBucketBounds.upperBound(bucket.index - 1, schema),
+                            bucket.formatCount()));
                 }
             }
             rows.forEach(action);
@@ -85,49 +85,49 @@ public final class NativeBucketRows {
     }
 
     /** A cursor over the non-empty buckets on the positive or negative side of a histogram. */
-    private static final class Buckets {
+    private static final class BucketCursor {
         private final Iterator<BucketSpan> spans;
         private final Iterator<Long> deltas;
         private final Iterator<Double> counts;
-        private final boolean floats;
+        private final boolean hasFloatCounts;
         private int index = -1;
-        private int leftInSpan;
-        private long wholeCount;
+        private int remainingInSpan;
+        private long integerCount;
         private double floatCount;
 
-        Buckets(StoredDistribution.Side side, boolean floats) {
+        BucketCursor(StoredDistribution.NativeBuckets side, boolean hasFloatCounts) {
             this.spans = side.spans().iterator();
             this.deltas = side.deltas().iterator();
             this.counts = side.counts().iterator();
-            this.floats = floats;
+            this.hasFloatCounts = hasFloatCounts;
         }
 
         boolean next() {
-            while ((floats ? counts : deltas).hasNext() && nextIndex()) {
-                if (floats) {
+            while ((hasFloatCounts ? counts : deltas).hasNext() && advanceIndex()) {
+                if (hasFloatCounts) {
                     floatCount = counts.next();
                 } else {
-                    wholeCount += deltas.next();
+                    integerCount += deltas.next();
                 }
-                if (Double.compare(floatCount, 0) != 0 || wholeCount != 0) {
+                if (Double.compare(floatCount, 0) != 0 || integerCount != 0) {
                     return true;
                 }
             }
             return false;
         }
 
-        String count() {
-            return floats ? Numbers.format(floatCount) : Long.toString(wholeCount);
+        String formatCount() {
+            return hasFloatCounts ? SampleValueFormat.format(floatCount) : Long.toString(integerCount);
         }
 
-        private boolean nextIndex() {
-            while (leftInSpan <= 0 && spans.hasNext()) {
+        private boolean advanceIndex() {
+            while (remainingInSpan <= 0 && spans.hasNext()) {
                 BucketSpan span = spans.next();
                 index += span.getOffset();
-                leftInSpan = span.getLength();
+                remainingInSpan = span.getLength();
             }
             index++;
-            return leftInSpan-- > 0;
+            return remainingInSpan-- > 0;
         }
     }
 }

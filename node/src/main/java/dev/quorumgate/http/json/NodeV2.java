@@ -21,32 +21,32 @@ public final class NodeV2 {
     /**
      * Builds the response that describes the cluster as this node sees it.
      *
-     * @param node this node's name
-     * @param initial the members from the flags or the data directory, used until the current membership is known
+     * @param nodeName this node's name
+     * @param initialMembers the members from the flags or the data directory, used until the current membership is known
      * @param status the Raft status, or empty during startup
-     * @param unreadyBecause the reason why the node is not ready, or empty if it is ready
-     * @param unhealthyBecause the reason why the node is unhealthy, or empty if it is healthy
+     * @param unreadyReason the reason why the node is not ready, or empty if it is ready
+     * @param unhealthyReason the reason why the node is unhealthy, or empty if it is healthy
      */
-    public static JsonDocument cluster(
-            String node,
-            ClusterConfiguration initial,
+    public static JsonDocument buildClusterStatus(
+            String nodeName,
+            ClusterConfiguration initialMembers,
             Optional<RaftStatus> status,
-            Optional<String> unreadyBecause,
-            Optional<String> unhealthyBecause) {
+            Optional<String> unreadyReason,
+            Optional<String> unhealthyReason) {
         return JsonDocument.of(json -> {
             Optional<String> leader = status.flatMap(RaftStatus::leader);
             ClusterConfiguration members = status.map(RaftStatus::members)
-                    .filter(known -> !known.all().isEmpty())
-                    .orElse(initial);
+                    .filter(current -> !current.allMembers().isEmpty())
+                    .orElse(initialMembers);
             List<Member> voters = members.allVoters();
             json.writeStartObject();
-            json.writeStringProperty("node", node);
-            json.writeBooleanProperty("ready", unreadyBecause.isEmpty());
-            json.writeStringProperty("unready_because", unreadyBecause.orElse(""));
-            json.writeBooleanProperty("healthy", unhealthyBecause.isEmpty());
-            json.writeStringProperty("unhealthy_because", unhealthyBecause.orElse(""));
+            json.writeStringProperty("node", nodeName);
+            json.writeBooleanProperty("ready", unreadyReason.isEmpty());
+            json.writeStringProperty("unready_because", unreadyReason.orElse(""));
+            json.writeBooleanProperty("healthy", unhealthyReason.isEmpty());
+            json.writeStringProperty("unhealthy_because", unhealthyReason.orElse(""));
             json.writeName("raft");
-            status.ifPresentOrElse(known -> write(json, known), json::writeNull);
+            status.ifPresentOrElse(current -> writeRaftStatus(json, current), json::writeNull);
             json.writeName("members").writeStartArray();
             for (Member member : Stream.concat(voters.stream(), members.nonVoters().stream())
                     .sorted(Comparator.comparing(Member::name))
@@ -56,7 +56,7 @@ public final class NodeV2 {
                 json.writeStringProperty("raft_address", member.raftAddress());
                 json.writeStringProperty("admin_address", member.adminAddress());
                 json.writeBooleanProperty("votes", voters.contains(member));
-                json.writeBooleanProperty("self", member.name().equals(node));
+                json.writeBooleanProperty("self", member.name().equals(nodeName));
                 json.writeBooleanProperty(
                         "leader", leader.filter(member.name()::equals).isPresent());
                 json.writeEndObject();
@@ -66,7 +66,7 @@ public final class NodeV2 {
         });
     }
 
-    private static void write(JsonGenerator json, RaftStatus status) {
+    private static void writeRaftStatus(JsonGenerator json, RaftStatus status) {
         json.writeStartObject();
         json.writeStringProperty("role", status.role().name().toLowerCase(Locale.ROOT));
         json.writeName("leader");
@@ -85,8 +85,8 @@ public final class NodeV2 {
      * @param build the build information, with keys such as {@code version}
      * @param now the current time, used to compute the uptime
      */
-    public static JsonDocument status(
-            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, StateView latest) {
+    public static JsonDocument buildNodeStatus(
+            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, StateView latestView) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("build").writeStartObject();
@@ -97,9 +97,9 @@ public final class NodeV2 {
             json.writeName("flags").writeStartObject();
             flags.forEach(json::writeStringProperty);
             json.writeEndObject();
-            json.writeNumberProperty("groups", latest.byKey().size());
-            json.writeNumberProperty("series", latest.pushedSeriesCount());
-            json.writeNumberProperty("applied_index", latest.position().appliedIndex());
+            json.writeNumberProperty("groups", latestView.byKey().size());
+            json.writeNumberProperty("series", latestView.pushedSeriesCount());
+            json.writeNumberProperty("applied_index", latestView.position().appliedIndex());
             json.writeEndObject();
         });
     }

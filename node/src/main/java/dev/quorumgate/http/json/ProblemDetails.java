@@ -14,22 +14,22 @@ public final class ProblemDetails {
      *
      * @param title the reason phrase of the status code
      * @param detail a description of the problem and its remedy
-     * @param members the extension members, whose values are strings, integers or maps of strings
+     * @param extensions the extension members, whose values are strings, integers or maps of strings
      */
-    public static JsonDocument of(int status, String title, String detail, SortedMap<String, Object> members) {
+    public static JsonDocument of(int status, String title, String detail, SortedMap<String, Object> extensions) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeStringProperty("type", "about:blank");
             json.writeStringProperty("title", title);
             json.writeNumberProperty("status", status);
             json.writeStringProperty("detail", detail);
-            members.forEach((name, value) -> {
+            extensions.forEach((name, value) -> {
                 json.writeName(name);
                 if (value instanceof Number number) {
                     json.writeNumber(number.longValue());
-                } else if (value instanceof Map<?, ?> texts) {
+                } else if (value instanceof Map<?, ?> map) {
                     json.writeStartObject();
-                    texts.forEach((key, text) -> json.writeStringProperty(key.toString(), text.toString()));
+                    map.forEach((key, entryValue) -> json.writeStringProperty(key.toString(), entryValue.toString()));
                     json.writeEndObject();
                 } else {
                     json.writeString(value.toString());

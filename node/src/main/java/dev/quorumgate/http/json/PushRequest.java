@@ -33,7 +33,7 @@ import tools.jackson.core.json.JsonFactory;
 public final class PushRequest {
     private static final int PUSHES_MAX = 1000;
     private static final int NESTING_MAX = 10;
-    private static final int SHOWN_MAX = 200;
+    private static final int EXCERPT_LENGTH_MAX = 200;
 
     private final JsonParser json;
 
@@ -56,19 +56,19 @@ public final class PushRequest {
                         .build())
                 .build();
         // By default, Jackson also accepts UTF-16 and UTF-32, and ignores invalid characters.
-        Reader text = new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder());
-        try (JsonParser json = factory.createParser(ObjectReadContext.empty(), text)) {
-            return new PushRequest(json).pushes();
+        Reader reader = new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder());
+        try (JsonParser json = factory.createParser(ObjectReadContext.empty(), reader)) {
+            return new PushRequest(json).readPushes();
         } catch (JacksonIOException e) {
             // The body is in memory, so an I/O error can only come from the UTF-8 decoder.
             throw new InvalidParameterException("body", "the body is not valid JSON: it is not UTF-8");
         } catch (JacksonException e) {
             throw new InvalidParameterException(
-                    "body", "the body is not valid JSON: " + place(e) + shown(e.getOriginalMessage()));
+                    "body", "the body is not valid JSON: " + formatErrorLocation(e) + toSafeExcerpt(e.getOriginalMessage()));
         }
     }
 
-    private static String place(JacksonException error) {
+    private static String formatErrorLocation(JacksonException error) {
         TokenStreamLocation location = error.getLocation();
         return location == null || location.getLineNr() < 1
                 ? ""
@@ -79,26 +79,26 @@ public final class PushRequest {
      * Makes request text safe for an error message by truncating it and replacing unpaired surrogates, which cannot be
      * encoded.
      */
-    private static String shown(@Nullable String text) {
-        String whole = String.valueOf(text);
-        String excerpt = whole.length() <= SHOWN_MAX ? whole : whole.substring(0, SHOWN_MAX) + "…";
+    private static String toSafeExcerpt(@Nullable String text) {
+        String fullText = String.valueOf(text);
+        String excerpt = fullText.length() <= EXCERPT_LENGTH_MAX ? fullText : fullText.substring(0, EXCERPT_LENGTH_MAX) + "…";
         return new String(excerpt.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    private List<MultiPushItem> pushes() throws InvalidParameterException {
+    private List<MultiPushItem> readPushes() throws InvalidParameterException {
         List<MultiPushItem> pushes = new ArrayList<>();
         json.nextToken();
-        expect(JsonToken.START_OBJECT, "body");
+        expectToken(JsonToken.START_OBJECT, "body");
         while (json.nextToken() != JsonToken.END_OBJECT) {
-            requireKnown("body", "pushes");
+            requireKnownKey("body", "pushes");
             json.nextToken();
-            expect(JsonToken.START_ARRAY, "pushes");
+            expectToken(JsonToken.START_ARRAY, "pushes");
             while (json.nextToken() != JsonToken.END_ARRAY) {
                 if (pushes.size() == PUSHES_MAX) {
                     throw new InvalidParameterException(
                             "pushes", "more than " + PUSHES_MAX + " pushes in one request; send fewer at a time");
                 }
-                pushes.add(push("pushes[" + pushes.size() + "]"));
+                pushes.add(readPush("pushes[" + pushes.size() + "]"));
             }
         }
         if (json.nextToken() != null) {
@@ -110,106 +110,106 @@ public final class PushRequest {
         return pushes;
     }
 
-    private MultiPushItem push(String place) throws InvalidParameterException {
+    private MultiPushItem readPush(String objectPath) throws InvalidParameterException {
         @Nullable SortedMap<String, String> labels = null;
         Optional<Boolean> replacesGroup = Optional.empty();
         String contentType = "";
         byte @Nullable [] body = null;
-        expect(JsonToken.START_OBJECT, place);
+        expectToken(JsonToken.START_OBJECT, objectPath);
         while (json.nextToken() != JsonToken.END_OBJECT) {
-            requireKnown(place, "labels", "method", "content_type", "body", "body_base64");
+            requireKnownKey(objectPath, "labels", "method", "content_type", "body", "body_base64");
             String name = json.currentName();
-            String at = place + "." + name;
+            String jsonPath = objectPath + "." + name;
             json.nextToken();
             switch (name) {
-                case "labels" -> labels = labels(at);
-                case "method" -> replacesGroup = Optional.of(isPut(at));
-                case "content_type" -> contentType = text(at);
+                case "labels" -> labels = readLabels(jsonPath);
+                case "method" -> replacesGroup = Optional.of(readIsPutMethod(jsonPath));
+                case "content_type" -> contentType = readString(jsonPath);
                 default -> {
                     if (body != null) {
                         throw new InvalidParameterException(
-                                at, place + ": expected either body or body_base64, not both");
+                                jsonPath, objectPath + ": expected either body or body_base64, not both");
                     }
-                    body = name.equals("body") ? text(at).getBytes(StandardCharsets.UTF_8) : base64(at);
+                    body = name.equals("body") ? readString(jsonPath).getBytes(StandardCharsets.UTF_8) : readBase64(jsonPath);
                 }
             }
         }
         if (labels == null || replacesGroup.isEmpty() || body == null) {
             throw new InvalidParameterException(
-                    place, place + ": expected labels, method (PUT or POST), and body or body_base64");
+                    objectPath, objectPath + ": expected labels, method (PUT or POST), and body or body_base64");
         }
         return new MultiPushItem(
                 labels, replacesGroup.get() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES, contentType, body);
     }
 
-    private SortedMap<String, String> labels(String at) throws InvalidParameterException {
+    private SortedMap<String, String> readLabels(String jsonPath) throws InvalidParameterException {
         SortedMap<String, String> labels = new TreeMap<>();
-        expect(JsonToken.START_OBJECT, at);
+        expectToken(JsonToken.START_OBJECT, jsonPath);
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String name = json.currentName();
-            requireWellFormed(at, name);
+            requireWellFormedUtf16(jsonPath, name);
             json.nextToken();
-            labels.put(name, text(at + "." + shown(name)));
+            labels.put(name, readString(jsonPath + "." + toSafeExcerpt(name)));
             if (labels.size() > GroupingKey.LABELS_MAX) {
-                throw new InvalidParameterException(at, at + ": more than " + GroupingKey.LABELS_MAX + " labels");
+                throw new InvalidParameterException(jsonPath, jsonPath + ": more than " + GroupingKey.LABELS_MAX + " labels");
             }
         }
         return labels;
     }
 
-    private boolean isPut(String at) throws InvalidParameterException {
-        String method = text(at);
+    private boolean readIsPutMethod(String jsonPath) throws InvalidParameterException {
+        String method = readString(jsonPath);
         if (!method.equals("PUT") && !method.equals("POST")) {
             throw new InvalidParameterException(
-                    at,
-                    at + ": expected \"PUT\" (replaces the group) or \"POST\" (replaces metrics of the same names),"
-                            + " got \"" + shown(method) + "\"");
+                    jsonPath,
+                    jsonPath + ": expected \"PUT\" (replaces the group) or \"POST\" (replaces metrics of the same names),"
+                            + " got \"" + toSafeExcerpt(method) + "\"");
         }
         return method.equals("PUT");
     }
 
-    private byte[] base64(String at) throws InvalidParameterException {
+    private byte[] readBase64(String jsonPath) throws InvalidParameterException {
         try {
-            return Base64.getDecoder().decode(text(at));
+            return Base64.getDecoder().decode(readString(jsonPath));
         } catch (IllegalArgumentException e) {
-            throw new InvalidParameterException(at, at + ": not base64: " + e.getMessage());
+            throw new InvalidParameterException(jsonPath, jsonPath + ": not base64: " + e.getMessage());
         }
     }
 
-    private String text(String at) throws InvalidParameterException {
-        expect(JsonToken.VALUE_STRING, at);
+    private String readString(String jsonPath) throws InvalidParameterException {
+        expectToken(JsonToken.VALUE_STRING, jsonPath);
         String text = json.getString();
-        requireWellFormed(at, text);
+        requireWellFormedUtf16(jsonPath, text);
         return text;
     }
 
     /** Rejects a string with an unpaired surrogate, which a JSON escape sequence can produce. */
-    private static void requireWellFormed(String at, String text) throws InvalidParameterException {
+    private static void requireWellFormedUtf16(String jsonPath, String text) throws InvalidParameterException {
         if (!Utf16.isWellFormed(text)) {
-            throw new InvalidParameterException(at, at + ": a lone surrogate, which is not a character");
+            throw new InvalidParameterException(jsonPath, jsonPath + ": a lone surrogate, which is not a character");
         }
     }
 
-    private void requireKnown(String place, String... known) throws InvalidParameterException {
-        for (String name : known) {
+    private void requireKnownKey(String objectPath, String... knownKeys) throws InvalidParameterException {
+        for (String name : knownKeys) {
             if (name.equals(json.currentName())) {
                 return;
             }
         }
-        String unknown = shown(json.currentName());
+        String unknownKey = toSafeExcerpt(json.currentName());
         throw new InvalidParameterException(
-                place + "." + unknown,
-                place + ": unknown key \"" + unknown + "\"; known keys are " + String.join(", ", known));
+                objectPath + "." + unknownKey,
+                objectPath + ": unknown key \"" + unknownKey + "\"; known keys are " + String.join(", ", knownKeys));
     }
 
-    private void expect(JsonToken token, String at) throws InvalidParameterException {
+    private void expectToken(JsonToken token, String jsonPath) throws InvalidParameterException {
         if (json.currentToken() != token) {
             throw new InvalidParameterException(
-                    at, at + ": expected " + name(token) + ", got " + name(json.currentToken()));
+                    jsonPath, jsonPath + ": expected " + describeToken(token) + ", got " + describeToken(json.currentToken()));
         }
     }
 
-    private static String name(@Nullable JsonToken token) {
+    private static String describeToken(@Nullable JsonToken token) {
         if (token == null) {
             return "nothing";
         }

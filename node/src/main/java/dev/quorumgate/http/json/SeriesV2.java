@@ -8,22 +8,22 @@ public final class SeriesV2 {
     private SeriesV2() {}
 
     /** Builds the dry-run response that lists the series that a deletion would remove. */
-    public static JsonDocument wouldDelete(SeriesQuery.Found found) {
+    public static JsonDocument buildDeletionPreview(SeriesQuery.Result matches) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);
-            json.writeNumberProperty("matching", found.count());
+            json.writeNumberProperty("matching", matches.count());
             json.writeName("metrics").writeStartArray();
-            for (SeriesQuery.Metric metric : found.metrics()) {
+            for (SeriesQuery.Metric metric : matches.metrics()) {
                 json.writeStartObject();
                 json.writeStringProperty("name", metric.name());
-                json.writeNumberProperty("matching", metric.matching());
+                json.writeNumberProperty("matching", metric.matchCount());
                 json.writeNumberProperty("series_count", metric.seriesCount());
                 json.writeEndObject();
             }
             json.writeEndArray();
             json.writeName("series").writeStartArray();
-            for (SeriesQuery.Series series : found.series()) {
+            for (SeriesQuery.Series series : matches.series()) {
                 json.writeStartObject();
                 json.writeStringProperty("name", series.name());
                 MetricJson.writeLabels(json, series.labels());
@@ -34,12 +34,12 @@ public final class SeriesV2 {
         });
     }
 
-    public static JsonDocument deleted(Outcome.SeriesChanged result) {
+    public static JsonDocument buildDeletionResult(Outcome.SeriesChanged result) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeNumberProperty("deleted", result.series());
             if (result.series() > result.lost()) {
-                json.writeNumberProperty("deletion", result.deletion());
+                json.writeNumberProperty("deletion", result.deletionId());
             }
             if (result.lost() > 0) {
                 json.writeNumberProperty("not_restorable", result.lost());

@@ -26,21 +26,21 @@ public final class Timestamps {
     /** The most recently formatted time. It is cached because a group's families usually share one push time. */
     private long lastNanos;
 
-    private String last;
+    private String lastFormatted;
 
     public Timestamps(ZoneId zone) {
         this.zone = zone;
-        this.last = format(Instant.EPOCH);
+        this.lastFormatted = format(Instant.EPOCH);
     }
 
     /** Formats a time given in Unix nanoseconds. */
     public String format(long nanos) {
         if (nanos != lastNanos) {
             lastNanos = nanos;
-            last = format(Instant.ofEpochSecond(
+            lastFormatted = format(Instant.ofEpochSecond(
                     Math.floorDiv(nanos, NANOS_PER_SECOND), Math.floorMod(nanos, NANOS_PER_SECOND)));
         }
-        return last;
+        return lastFormatted;
     }
 
     public String format(Instant time) {

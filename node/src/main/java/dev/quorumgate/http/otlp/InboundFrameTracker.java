@@ -25,80 +25,80 @@ final class InboundFrameTracker extends ServerStreamTracer.Factory implements Pr
      * Passes a new call's message to the frame listener. gRPC creates the call's tracer while handling the HEADERS
      * frame, but does not identify the HTTP/2 stream.
      */
-    private static final ThreadLocal<InboundMessage> CREATED = new ThreadLocal<>();
+    private static final ThreadLocal<InboundMessage> NEW_MESSAGE = new ThreadLocal<>();
 
-    private final ProtocolNegotiator transport;
-    private final Supplier<InboundMessage> messages;
+    private final ProtocolNegotiator delegate;
+    private final Supplier<InboundMessage> messageFactory;
 
-    InboundFrameTracker(ProtocolNegotiator transport, Supplier<InboundMessage> messages) {
-        this.transport = transport;
-        this.messages = messages;
+    InboundFrameTracker(ProtocolNegotiator delegate, Supplier<InboundMessage> messageFactory) {
+        this.delegate = delegate;
+        this.messageFactory = messageFactory;
     }
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        InboundMessage message = messages.get();
-        CREATED.set(message);
+        InboundMessage message = messageFactory.get();
+        NEW_MESSAGE.set(message);
         return message;
     }
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        http2.decoder().frameListener(new Frames(http2));
-        return transport.newHandler(http2);
+        http2.decoder().frameListener(new TrackingFrameListener(http2));
+        return delegate.newHandler(http2);
     }
 
     @Override
     public AsciiString scheme() {
-        return transport.scheme();
+        return delegate.scheme();
     }
 
     @Override
     public void close() {
-        transport.close();
+        delegate.close();
     }
 
-    private static final class Frames extends Http2FrameListenerDecorator {
+    private static final class TrackingFrameListener extends Http2FrameListenerDecorator {
         private final Http2Connection connection;
-        private final Http2Connection.PropertyKey key;
+        private final Http2Connection.PropertyKey messageKey;
 
-        Frames(GrpcHttp2ConnectionHandler http2) {
+        TrackingFrameListener(GrpcHttp2ConnectionHandler http2) {
             super(http2.decoder().frameListener());
             this.connection = http2.connection();
-            this.key = connection.newKey();
+            this.messageKey = connection.newKey();
         }
 
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext ctx,
-                int id,
+                int streamId,
                 Http2Headers headers,
                 int dependency,
                 short weight,
                 boolean isExclusive,
                 int padding,
-                boolean isLast)
+                boolean isEndOfStream)
                 throws Http2Exception {
             try {
-                super.onHeadersRead(ctx, id, headers, dependency, weight, isExclusive, padding, isLast);
-                Http2Stream stream = connection.stream(id);
-                if (stream != null && CREATED.get() != null) {
-                    stream.setProperty(key, CREATED.get());
+                super.onHeadersRead(ctx, streamId, headers, dependency, weight, isExclusive, padding, isEndOfStream);
+                Http2Stream stream = connection.stream(streamId);
+                if (stream != null && NEW_MESSAGE.get() != null) {
+                    stream.setProperty(messageKey, NEW_MESSAGE.get());
                 }
             } finally {
-                CREATED.remove();
+                NEW_MESSAGE.remove();
             }
         }
 
         @Override
-        public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean isLast)
+        public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean isEndOfStream)
                 throws Http2Exception {
-            Http2Stream stream = connection.stream(id);
-            InboundMessage message = stream == null ? null : stream.getProperty(key);
+            Http2Stream stream = connection.stream(streamId);
+            InboundMessage message = stream == null ? null : stream.getProperty(messageKey);
             if (message != null) {
-                message.notice(data.nioBuffer(), isLast);
+                message.onDataFrame(data.nioBuffer(), isEndOfStream);
             }
-            return super.onDataRead(ctx, id, data, padding, isLast);
+            return super.onDataRead(ctx, streamId, data, padding, isEndOfStream);
         }
     }
 }

@@ -29,7 +29,7 @@ final class InboundMessage extends ServerStreamTracer {
     static final Context.Key<InboundMessage> CURRENT = Context.key("arriving message");
 
     /** The timeout for receiving the message, excluding time in the push queue. It exceeds the timeout of any SDK. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration RECEIVE_TIMEOUT = Duration.ofMinutes(1);
 
     /**
      * How long a call that has sent only headers keeps its slot in the push queue, unless another request needs the
@@ -40,10 +40,10 @@ final class InboundMessage extends ServerStreamTracer {
     /** The size of the gRPC message prefix, which holds a compression flag and the message length. */
     private static final int PREFIX_BYTES = 5;
 
-    private static final int BLOCK_BYTES = 8 << 10;
+    private static final int COPY_BUFFER_BYTES = 8 << 10;
 
     private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
-    private final CompletableFuture<Void> announced = new CompletableFuture<>();
+    private final CompletableFuture<Void> prefixReceived = new CompletableFuture<>();
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
     private final BodyMemoryBudget.Reservation memory;
     private final QueueTicket ticket;
@@ -52,7 +52,7 @@ final class InboundMessage extends ServerStreamTracer {
     private volatile long length;
     private volatile boolean isCompressed;
     private long receivedBytes;
-    private boolean isAwaited;
+    private boolean isWaitingForClient;
 
     InboundMessage(ServerLimits limits, Executor executor) {
         this.memory = limits.bodies().memory().newReservation();
@@ -74,11 +74,11 @@ final class InboundMessage extends ServerStreamTracer {
      * Counts the bytes of a data frame, and parses the message prefix. gRPC buffers the frame until the message is
      * requested. Must be called from a single thread.
      */
-    void notice(ByteBuffer frame, boolean isLast) {
+    void onDataFrame(ByteBuffer frame, boolean isEndOfStream) {
         synchronized (this) {
             receivedBytes += frame.remaining();
-            memory.received(frame.remaining());
-            awaitRest();
+            memory.recordReceived(frame.remaining());
+            restartStallDetection();
         }
         while (prefix.hasRemaining() && frame.hasRemaining()) {
             prefix.put(frame.get());
@@ -87,22 +87,22 @@ final class InboundMessage extends ServerStreamTracer {
             isCompressed = prefix.get(0) != 0;
             length = Integer.toUnsignedLong(prefix.getInt(1));
             if (length > limit.bytes()) {
-                fail(limit.refusal());
+                fail(limit.newTooLargeException());
             }
-            announced.complete(null);
+            prefixReceived.complete(null);
         }
-        if (isLast && !isComplete()) {
-            end("the call ended before its request was received");
+        if (isEndOfStream && !isFullyReceived()) {
+            failUnlessReceived("the call ended before its request was received");
         }
     }
 
-    private synchronized boolean isComplete() {
+    private synchronized boolean isFullyReceived() {
         return receivedBytes >= PREFIX_BYTES + length;
     }
 
-    private synchronized void awaitRest() {
-        if (isAwaited && !isComplete()) {
-            memory.awaitClient(this::fail);
+    private synchronized void restartStallDetection() {
+        if (isWaitingForClient && !isFullyReceived()) {
+            memory.startStallTimer(this::fail);
         }
     }
 
@@ -111,18 +111,18 @@ final class InboundMessage extends ServerStreamTracer {
      *
      * @return a future that completes with true once the memory is reserved, or with false if the call must be rejected
      */
-    CompletableFuture<Boolean> makeRoom() {
-        ticket.offerUntil(announced);
-        return announced
+    CompletableFuture<Boolean> reserveMemory() {
+        ticket.markEvictableUntil(prefixReceived);
+        return prefixReceived
                 .orTimeout(PREFIX_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .thenCompose(known -> {
-                    ticket.announce(length, isCompressed);
-                    ticket.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
-                    return isComplete() ? announced : memory.growTo(length, length);
+                .thenCompose(unused -> {
+                    ticket.declareBody(length, isCompressed);
+                    ticket.reserveBuffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
+                    return isFullyReceived() ? prefixReceived : memory.growTo(length, length);
                 })
-                .handle((room, failure) -> {
+                .handle((unused, failure) -> {
                     if (failure != null) {
-                        fail(Futures.cause(failure));
+                        fail(Futures.unwrap(failure));
                     }
                     return !bytes.isDone();
                 });
@@ -131,64 +131,64 @@ final class InboundMessage extends ServerStreamTracer {
     /**
      * Returns the message as a request body that is read on demand.
      *
-     * @param request the callback that requests the message from gRPC
+     * @param requestMessage the callback that requests the message from gRPC
      */
-    RawBody body(Runnable request) {
+    RawBody toRawBody(Runnable requestMessage) {
         return new RawBody(isCompressed ? "gzip" : "", () -> {
-            ticket.requireTurn();
+            ticket.throwIfRejected();
             if (!bytes.isDone()) {
-                yieldTurnUnlessComplete();
-                request.run();
+                yieldPermitIfIncomplete();
+                requestMessage.run();
             }
-            return bytes.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .exceptionallyAsync(InboundMessage::refuse, executor)
-                    .thenCompose(all -> ticket.resume(all.length()).thenApply(turn -> all));
+            return bytes.orTimeout(RECEIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .exceptionallyAsync(InboundMessage::rethrowAsRequestException, executor)
+                    .thenCompose(content -> ticket.resume(content.length()).thenApply(unused -> content));
         });
     }
 
-    private synchronized void yieldTurnUnlessComplete() {
-        if (!isComplete()) {
-            isAwaited = true;
-            awaitRest();
-            ticket.yieldTurn();
+    private synchronized void yieldPermitIfIncomplete() {
+        if (!isFullyReceived()) {
+            isWaitingForClient = true;
+            restartStallDetection();
+            ticket.yieldPermit();
         }
     }
 
-    private static ByteBuilder refuse(Throwable failure) {
+    private static ByteBuilder rethrowAsRequestException(Throwable failure) {
         throw failure instanceof RequestException refusal
                 ? refusal
                 : new RequestException(RefusalReason.TIMEOUT, "the request arrived too slowly; nothing was stored");
     }
 
     /** Copies the message after gRPC has received all of it. */
-    void read(InputStream message) {
-        ByteBuilder all = new ByteBuilder((int) length);
-        byte[] block = new byte[BLOCK_BYTES];
+    void readFrom(InputStream message) {
+        ByteBuilder content = new ByteBuilder((int) length);
+        byte[] buffer = new byte[COPY_BUFFER_BYTES];
         try {
-            for (int count = message.read(block); count >= 0; count = message.read(block)) {
-                all.append(block, 0, count);
+            for (int count = message.read(buffer); count >= 0; count = message.read(buffer)) {
+                content.append(buffer, 0, count);
             }
-            bytes.complete(all);
+            bytes.complete(content);
         } catch (IOException e) {
-            end("the request cannot be read: " + e.getMessage());
+            failUnlessReceived("the request cannot be read: " + e.getMessage());
         }
     }
 
     @Override
     public void streamClosed(Status status) {
-        end("the call ended before its request was received");
+        failUnlessReceived("the call ended before its request was received");
     }
 
     /** Rejects the request as malformed, unless the message has already been received. */
-    void end(String why) {
+    void failUnlessReceived(String reason) {
         if (!bytes.isDone()) {
-            fail(new RequestException(RefusalReason.MALFORMED, why + "; nothing was stored"));
+            fail(new RequestException(RefusalReason.MALFORMED, reason + "; nothing was stored"));
         }
     }
 
     private void fail(Throwable reason) {
         if (bytes.completeExceptionally(reason)) {
-            announced.completeExceptionally(reason);
+            prefixReceived.completeExceptionally(reason);
             memory.close();
         }
     }

@@ -52,7 +52,7 @@ public final class OtlpGrpcServer implements Closeable {
             Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
 
     /** A marshaller that leaves requests unparsed, so that they can be parsed within the memory budget for pushes. */
-    private static final MethodDescriptor.Marshaller<InputStream> UNPARSED = new MethodDescriptor.Marshaller<>() {
+    private static final MethodDescriptor.Marshaller<InputStream> RAW_MARSHALLER = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream value) {
             return value;
@@ -68,7 +68,7 @@ public final class OtlpGrpcServer implements Closeable {
      * A decompressor that leaves requests compressed, so that they can be decompressed within the memory budget for
      * pushes.
      */
-    private static final Decompressor STILL_GZIP = new Decompressor() {
+    private static final Decompressor PASS_THROUGH_GZIP = new Decompressor() {
         @Override
         public String getMessageEncoding() {
             return "gzip";
@@ -80,7 +80,7 @@ public final class OtlpGrpcServer implements Closeable {
         }
     };
 
-    private final EventLoopGroup network = new MultiThreadIoEventLoopGroup(
+    private final EventLoopGroup eventLoops = new MultiThreadIoEventLoopGroup(
             THREADS / 2, new DefaultThreadFactory("otlp-network", true), NioIoHandler.newFactory());
     private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), new DefaultThreadFactory("otlp", true));
@@ -95,7 +95,7 @@ public final class OtlpGrpcServer implements Closeable {
     public OtlpGrpcServer(
             ListenAddress address,
             OtlpReceiver receiver,
-            RequestAuthenticator admission,
+            RequestAuthenticator authenticator,
             MembershipHeaders membership,
             WebConfigFile webConfig,
             NodeConfig.Web web,
@@ -105,40 +105,40 @@ public final class OtlpGrpcServer implements Closeable {
         workers.allowCoreThreadTimeOut(true);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address.toSocketAddress())
                 .channelType(NioServerSocketChannel.class)
-                .bossEventLoopGroup(network)
-                .workerEventLoopGroup(network)
+                .bossEventLoopGroup(eventLoops)
+                .workerEventLoopGroup(eventLoops)
                 .executor(workers)
-                .addService(metrics(
-                        new ExportCalls(receiver, admission, new TrustedProxies(web.trustedProxies()), workers),
+                .addService(buildMetricsService(
+                        new ExportCallHandler(receiver, authenticator, new TrustedProxies(web.trustedProxies()), workers),
                         membership))
-                .addService(refusing(TraceServiceGrpc.SERVICE_NAME, "traces"))
-                .addService(refusing(LogsServiceGrpc.SERVICE_NAME, "logs"));
-        InboundFrameTracker watch = new InboundFrameTracker(
-                webConfig.state().tls().isPresent() ? tls(webConfig) : InternalProtocolNegotiators.serverPlaintext(),
+                .addService(buildRejectingService(TraceServiceGrpc.SERVICE_NAME, "traces"))
+                .addService(buildRejectingService(LogsServiceGrpc.SERVICE_NAME, "logs"));
+        InboundFrameTracker frameTracker = new InboundFrameTracker(
+                webConfig.state().tls().isPresent() ? createTlsNegotiator(webConfig) : InternalProtocolNegotiators.serverPlaintext(),
                 () -> new InboundMessage(limits, workers));
-        builder.protocolNegotiator(watch).addStreamTracerFactory(watch);
-        limit(builder, http);
+        builder.protocolNegotiator(frameTracker).addStreamTracerFactory(frameTracker);
+        configureLimits(builder, http);
         this.server = builder.build().start();
         logger.atInfo()
                 .addKeyValue("address", new ListenAddress(address.host(), port()))
                 .log("listening for OTLP over gRPC");
     }
 
-    private static ServerServiceDefinition metrics(ExportCalls calls, MembershipHeaders membership) {
+    private static ServerServiceDefinition buildMetricsService(ExportCallHandler handler, MembershipHeaders membership) {
         var export = MetricsServiceGrpc.getExportMethod();
         return ServerServiceDefinition.builder(MetricsServiceGrpc.SERVICE_NAME)
                 .addMethod(
-                        export.toBuilder(UNPARSED, export.getResponseMarshaller())
+                        export.toBuilder(RAW_MARSHALLER, export.getResponseMarshaller())
                                 .build(),
                         (call, headers) -> membership
-                                .refusal(headers.get(EXPECT))
-                                .map(text -> refuse(call, Status.UNAVAILABLE.withDescription(text)))
-                                .orElseGet(() -> calls.startCall(call, headers)))
+                                .findRefusalReason(headers.get(EXPECT))
+                                .map(reason -> rejectCall(call, Status.UNAVAILABLE.withDescription(reason)))
+                                .orElseGet(() -> handler.startCall(call, headers)))
                 .build();
     }
 
-    private static ServerServiceDefinition refusing(String service, String signal) {
-        MethodDescriptor<InputStream, InputStream> export = MethodDescriptor.newBuilder(UNPARSED, UNPARSED)
+    private static ServerServiceDefinition buildRejectingService(String service, String signal) {
+        MethodDescriptor<InputStream, InputStream> export = MethodDescriptor.newBuilder(RAW_MARSHALLER, RAW_MARSHALLER)
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(service, "Export"))
                 .build();
@@ -146,20 +146,20 @@ public final class OtlpGrpcServer implements Closeable {
                 .addMethod(
                         export,
                         (call, headers) ->
-                                refuse(call, Status.UNIMPLEMENTED.withDescription(OtlpReceiver.onlyMetrics(signal))))
+                                rejectCall(call, Status.UNIMPLEMENTED.withDescription(OtlpReceiver.unsupportedSignalMessage(signal))))
                 .build();
     }
 
-    private static ServerCall.Listener<InputStream> refuse(ServerCall<InputStream, ?> call, Status status) {
+    private static ServerCall.Listener<InputStream> rejectCall(ServerCall<InputStream, ?> call, Status status) {
         call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
-    private static void limit(NettyServerBuilder builder, HttpServer http) {
+    private static void configureLimits(NettyServerBuilder builder, HttpServer http) {
         // InboundMessage enforces the size limit, because exceeding gRPC's limit would close the whole connection.
         builder.maxInboundMessageSize(Integer.MAX_VALUE)
-                .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(STILL_GZIP, true))
-                .addTransportFilter(new ConnectionLimit(http))
+                .decompressorRegistry(DecompressorRegistry.getDefaultInstance().with(PASS_THROUGH_GZIP, true))
+                .addTransportFilter(new ConnectionLimitFilter(http))
                 .flowControlWindow(ServerLimits.STREAM_WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .maxConnectionIdle(ServerLimits.IDLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -167,7 +167,7 @@ public final class OtlpGrpcServer implements Closeable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    private static WebTlsNegotiator tls(WebConfigFile webConfig) throws IOException {
+    private static WebTlsNegotiator createTlsNegotiator(WebConfigFile webConfig) throws IOException {
         try {
             WebTlsNegotiator tls = new WebTlsNegotiator(webConfig.state());
             webConfig.onChange(tls::reload);
@@ -181,18 +181,18 @@ public final class OtlpGrpcServer implements Closeable {
      * Counts gRPC connections toward the HTTP server's connection limit. Above the limit, the filter throws, which
      * makes gRPC close the connection.
      */
-    private static final class ConnectionLimit extends ServerTransportFilter {
+    private static final class ConnectionLimitFilter extends ServerTransportFilter {
         private static final Attributes.Key<Boolean> COUNTED = Attributes.Key.create("counted");
 
         private final HttpServer http;
 
-        ConnectionLimit(HttpServer http) {
+        ConnectionLimitFilter(HttpServer http) {
             this.http = http;
         }
 
         @Override
         public Attributes transportReady(Attributes attributes) {
-            if (!http.lendConnection()) {
+            if (!http.tryReserveGrpcConnection()) {
                 throw Status.UNAVAILABLE.withDescription("too many connections").asRuntimeException();
             }
             return attributes.toBuilder().set(COUNTED, true).build();
@@ -201,7 +201,7 @@ public final class OtlpGrpcServer implements Closeable {
         @Override
         public void transportTerminated(@Nullable Attributes attributes) {
             if (attributes != null && attributes.get(COUNTED) != null) {
-                http.returnConnection();
+                http.releaseGrpcConnection();
             }
         }
     }
@@ -220,6 +220,6 @@ public final class OtlpGrpcServer implements Closeable {
             Thread.currentThread().interrupt();
         }
         server.shutdownNow();
-        network.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
     }
 }

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 public record OtlpReceiver(PushService service) {
 
     /** Stores an OTLP export. The future fails with {@link RequestException} if the whole export is rejected. */
-    CompletableFuture<ExportResult> export(Client client, OtlpEncoding encoding, RawBody body) {
-        return service.export(client, encoding, body);
+    CompletableFuture<ExportResult> storeExport(Client client, OtlpEncoding encoding, RawBody body) {
+        return service.ingestExport(client, encoding, body);
     }
 
     /**
@@ -29,13 +29,13 @@ public record OtlpReceiver(PushService service) {
      * partial success for warnings, but the Go SDK treats it as an error, which would fail a job whose metrics were all
      * stored.
      */
-    static ExportMetricsServiceResponse response(ExportResult result) {
+    static ExportMetricsServiceResponse toResponse(ExportResult result) {
         ExportMetricsServiceResponse.Builder response = ExportMetricsServiceResponse.newBuilder();
-        if (!result.refused().isEmpty()) {
-            List<String> lines = new ArrayList<>(List.of(result.refused().text()));
-            result.warnings().forEach(warning -> lines.add("warning: " + warning.text()));
+        if (!result.refusedPoints().isEmpty()) {
+            List<String> lines = new ArrayList<>(List.of(result.refusedPoints().formatMessage()));
+            result.warnings().forEach(warning -> lines.add("warning: " + warning.formatMessage()));
             response.getPartialSuccessBuilder()
-                    .setRejectedDataPoints(result.refused().count())
+                    .setRejectedDataPoints(result.refusedPoints().count())
                     .setErrorMessage(ControlCharacters.escape(String.join("\n", lines)));
         }
         return response.build();
@@ -45,7 +45,7 @@ public record OtlpReceiver(PushService service) {
      * Returns the error message for {@code traces} or {@code logs}, which SDKs send to the same endpoint as metrics by
      * default.
      */
-    static String onlyMetrics(String signal) {
+    static String unsupportedSignalMessage(String signal) {
         return "this gateway accepts only metrics; set OTEL_" + signal.toUpperCase(Locale.ROOT)
                 + "_EXPORTER=none, or send " + signal + " elsewhere with OTEL_EXPORTER_OTLP_"
                 + signal.toUpperCase(Locale.ROOT) + "_ENDPOINT";

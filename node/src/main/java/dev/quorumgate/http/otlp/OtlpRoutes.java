@@ -18,15 +18,15 @@ import java.util.Set;
 
 /** Handles OTLP exports over HTTP. */
 public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
-    private static final Set<String> COMPRESSIONS = Set.of("", "identity", "gzip", "snappy");
+    private static final Set<String> SUPPORTED_ENCODINGS = Set.of("", "identity", "gzip", "snappy");
 
-    public void metrics(Context ctx) {
-        Client client = Requests.client(ctx);
+    public void handleMetricsExport(Context ctx) {
+        Client client = Requests.clientOf(ctx);
         Optional<OtlpEncoding> encoding = OtlpResponse.encodingOf(ctx);
-        RawBody body = bodies.of(ctx);
-        if (encoding.isEmpty() || !COMPRESSIONS.contains(body.encoding().toLowerCase(Locale.ROOT))) {
+        RawBody body = bodies.bodyOf(ctx);
+        if (encoding.isEmpty() || !SUPPORTED_ENCODINGS.contains(body.encoding().toLowerCase(Locale.ROOT))) {
             throw receiver.service()
-                    .refuse(
+                    .recordRefusal(
                             client,
                             new RequestException(
                                     RefusalReason.UNSUPPORTED_TYPE,
@@ -34,9 +34,9 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
                                             ? "OTLP needs Content-Type: application/x-protobuf or application/json; send the Prometheus text format to /metrics/job/JOB"
                                             : "this Content-Encoding is not supported; use gzip, or none"));
         }
-        ctx.future(() -> receiver.export(client, encoding.get(), body).thenAccept(result -> {
+        ctx.future(() -> receiver.storeExport(client, encoding.get(), body).thenAccept(result -> {
             HintHeader.add(ctx, result.warnings());
-            OtlpResponse.send(ctx, 200, OtlpReceiver.response(result));
+            OtlpResponse.send(ctx, 200, OtlpReceiver.toResponse(result));
         }));
     }
 
@@ -44,8 +44,8 @@ public record OtlpRoutes(OtlpReceiver receiver, RequestBodies bodies) {
      * Returns a handler that rejects {@code traces} or {@code logs}. These requests are not recorded as refused pushes,
      * because the sender's metrics still arrive.
      */
-    public static Handler refusing(String signal) {
+    public static Handler unsupportedSignalHandler(String signal) {
         return ctx -> ErrorResponses.send(
-                new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.onlyMetrics(signal)), ctx);
+                new RequestException(RefusalReason.NOT_FOUND, OtlpReceiver.unsupportedSignalMessage(signal)), ctx);
     }
 }

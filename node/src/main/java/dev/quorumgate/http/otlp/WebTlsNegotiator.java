@@ -34,7 +34,7 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
             ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
             "h2");
 
-    private volatile InternalProtocolNegotiator.ProtocolNegotiator current;
+    private volatile InternalProtocolNegotiator.ProtocolNegotiator delegate;
 
     /**
      * Creates the negotiator.
@@ -42,29 +42,29 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
      * @param state the loaded web configuration, which must enable TLS
      */
     WebTlsNegotiator(WebConfigFile.State state) throws GeneralSecurityException {
-        this.current = negotiator(state);
+        this.delegate = buildNegotiator(state);
     }
 
     void reload(WebConfigFile.State state) {
         try {
-            current = negotiator(state);
+            delegate = buildNegotiator(state);
         } catch (GeneralSecurityException e) {
             logger.error("the new certificates are unusable; the OTLP port keeps the old ones", e);
         }
     }
 
-    private static InternalProtocolNegotiator.ProtocolNegotiator negotiator(WebConfigFile.State state)
+    private static InternalProtocolNegotiator.ProtocolNegotiator buildNegotiator(WebConfigFile.State state)
             throws GeneralSecurityException {
         WebConfig.Tls tls = state.config().tls().orElseThrow();
         SslContext context = new JdkSslContext(
-                state.tls().orElseThrow().context(tls),
+                state.tls().orElseThrow().createSslContext(tls),
                 false,
                 tls.cipherSuites().isEmpty() ? null : tls.cipherSuites(),
-                WebTlsNegotiator::enabledSuites,
+                WebTlsNegotiator::selectCipherSuites,
                 HTTP_2,
-                tls.clientAuth().requires()
+                tls.clientAuth().requiresCertificate()
                         ? ClientAuth.REQUIRE
-                        : tls.clientAuth().asks() ? ClientAuth.OPTIONAL : ClientAuth.NONE,
+                        : tls.clientAuth().requestsCertificate() ? ClientAuth.OPTIONAL : ClientAuth.NONE,
                 tls.protocols().toArray(String[]::new),
                 false);
         return InternalProtocolNegotiators.serverTls(new DelegatingSslContext(context) {
@@ -78,7 +78,7 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
     }
 
     /** Selects the cipher suites to enable. Adds ChaCha20 to Netty's defaults, because Jetty's defaults include it. */
-    private static String[] enabledSuites(
+    private static String[] selectCipherSuites(
             @Nullable Iterable<String> configured, List<String> defaults, Set<String> supported) {
         List<String> withChaCha20 = Stream.concat(defaults.stream(), Stream.of(CipherOrder.CHACHA20))
                 .distinct()
@@ -88,16 +88,16 @@ final class WebTlsNegotiator implements InternalProtocolNegotiator.ProtocolNegot
 
     @Override
     public AsciiString scheme() {
-        return current.scheme();
+        return delegate.scheme();
     }
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return current.newHandler(http2);
+        return delegate.newHandler(http2);
     }
 
     @Override
     public void close() {
-        current.close();
+        delegate.close();
     }
 }

@@ -15,9 +15,9 @@ import dev.quorumgate.http.pages.view.JobPage;
 import dev.quorumgate.http.pages.view.JobsPage;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.PageLayout;
-import dev.quorumgate.http.pages.view.Pages;
+import dev.quorumgate.http.pages.view.PageRenderer;
 import dev.quorumgate.http.pages.view.Paging;
-import dev.quorumgate.http.pages.view.RefusedPage;
+import dev.quorumgate.http.pages.view.RefusedPushesPage;
 import dev.quorumgate.http.pages.view.RulesPage;
 import dev.quorumgate.http.pages.view.TrashPage;
 import dev.quorumgate.http.server.QueryParameters;
@@ -36,25 +36,25 @@ import java.util.stream.Stream;
 /** Serves the web UI pages that list jobs, checks, groups, refused pushes, deletions and rules. */
 final class ListPages {
     private final NodeConfig.Web web;
-    private final NameRules names;
+    private final NameRules nameRules;
 
-    ListPages(NodeConfig.Web web, NameRules names) {
+    ListPages(NodeConfig.Web web, NameRules nameRules) {
         this.web = web;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
     /** Renders one list page and sends it as the response. */
-    interface Page {
-        void send(Context ctx, PageLayout frame, PageData data)
+    interface PageSender {
+        void send(Context ctx, PageLayout layout, PageData data)
                 throws IOException, InvalidParameterException, SelectorTooExpensiveException;
     }
 
     /** Sends a list page, or an error page with status 400 if the search or parameters are invalid. */
-    static void send(Page page, Context ctx, PageLayout frame, PageData data) throws IOException {
+    static void sendPageOrError(PageSender sender, Context ctx, PageLayout layout, PageData data) throws IOException {
         try {
-            page.send(ctx, frame, data);
+            sender.send(ctx, layout, data);
         } catch (InvalidParameterException | SelectorTooExpensiveException e) {
-            PageResponse.send(ctx, 400, Pages.invalid(frame, search(ctx), String.valueOf(e.getMessage())));
+            PageResponse.send(ctx, 400, PageRenderer.renderInvalidQuery(layout, readSearchParameter(ctx), String.valueOf(e.getMessage())));
         }
     }
 
@@ -62,109 +62,109 @@ final class ListPages {
      * Returns true if a request for the home page has parameters that are meant for the group list instead of the job
      * list.
      */
-    static boolean asksForGroups(Context ctx) {
-        String sort = parameter(ctx, "sort", "");
-        return Stream.of(JobOrder.Sort.values()).noneMatch(each -> each.word().equals(sort))
-                && !given(ctx, "failing", "sort", "order", "cursor").isEmpty();
+    static boolean isGroupListRequest(Context ctx) {
+        String sort = readParameter(ctx, "sort", "");
+        return Stream.of(JobOrder.Sort.values()).noneMatch(each -> each.lowerCaseName().equals(sort))
+                && !selectParameters(ctx, "failing", "sort", "order", "cursor").isEmpty();
     }
 
-    void jobs(Context ctx, PageLayout frame, PageData data)
+    void sendJobsPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        JobQuery query = JobQuery.of(parameters(ctx, "state", "sort", "order", "offset"));
-        JobList found =
-                JobList.of(data.judge(), JobSearch.names(SearchQuery.of(search(ctx)), data.judge()), query.order());
-        JobsPage page = JobsPage.of(found, search(ctx), query, data);
-        if (!PageResponse.isKnown(ctx, frame, data, List.of(page))) {
-            PageResponse.send(ctx, 200, Pages.jobs(frame, page, web.telemetryPath()));
+        JobQuery query = JobQuery.of(parseParameters(ctx, "state", "sort", "order", "offset"));
+        JobList matchingJobs =
+                JobList.of(data.evaluator(), JobSearch.buildNameFilter(SearchQuery.of(readSearchParameter(ctx)), data.evaluator()), query.order());
+        JobsPage page = JobsPage.of(matchingJobs, readSearchParameter(ctx), query, data);
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page))) {
+            PageResponse.send(ctx, 200, PageRenderer.renderJobs(layout, page, web.telemetryPath()));
         }
     }
 
-    void job(Context ctx, PageLayout frame, PageData data) throws IOException, InvalidParameterException {
-        String name = parameter(ctx, "name", "");
-        Optional<JobPage> page = JobPage.of(name, parameter(ctx, "check", ""), offset(ctx), data, frame, names);
+    void sendJobPage(Context ctx, PageLayout layout, PageData data) throws IOException, InvalidParameterException {
+        String name = readParameter(ctx, "name", "");
+        Optional<JobPage> page = JobPage.of(name, readParameter(ctx, "check", ""), parseOffset(ctx), data, layout, nameRules);
         if (page.isEmpty()) {
-            PageResponse.send(ctx, 404, Pages.noJob(frame, name));
-        } else if (!PageResponse.isKnown(ctx, frame, data, List.of(page.get()))) {
-            PageResponse.send(ctx, 200, Pages.job(frame, page.get()));
+            PageResponse.send(ctx, 404, PageRenderer.renderJobNotFound(layout, name));
+        } else if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.get()))) {
+            PageResponse.send(ctx, 200, PageRenderer.renderJob(layout, page.get()));
         }
     }
 
-    void groups(Context ctx, PageLayout frame, PageData data)
+    void sendGroupsPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        GroupQuery query = groupQuery(ctx);
+        GroupQuery query = parseGroupQuery(ctx);
         GroupFilter filter =
-                new GroupFilter(search(ctx), parameters(ctx, "failing").isOn("failing"), query.order());
-        GroupsPage page = GroupsPage.of(filter, query, data, web.adminApi(), frame.user(), names);
-        if (!PageResponse.isKnown(ctx, frame, data, List.of(page.jobs(), page.failing()))) {
-            PageResponse.send(ctx, 200, Pages.groups(frame, page, web.telemetryPath()));
+                new GroupFilter(readSearchParameter(ctx), parseParameters(ctx, "failing").booleanValue("failing"), query.order());
+        GroupsPage page = GroupsPage.of(filter, query, data, web.adminApiEnabled(), layout.permissions(), nameRules);
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.jobs(), page.failingCount()))) {
+            PageResponse.send(ctx, 200, PageRenderer.renderGroups(layout, page, web.telemetryPath()));
         }
     }
 
-    void refused(Context ctx, PageLayout frame, PageData data)
+    void sendRefusedPushesPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        String search = search(ctx);
-        RefusedPage page = RefusedPage.of(
+        String search = readSearchParameter(ctx);
+        RefusedPushesPage page = RefusedPushesPage.of(
                 search,
-                SearchQuery.of(search).refusedPushes(data.refused()),
-                offset(ctx),
-                data.members().silentNames());
-        if (!PageResponse.isKnown(ctx, frame, data, List.of())) {
-            PageResponse.send(ctx, 200, Pages.refused(frame, page));
+                SearchQuery.of(search).filterRefusedPushes(data.refusedPushes()),
+                parseOffset(ctx),
+                data.members().unreachableMemberNames());
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of())) {
+            PageResponse.send(ctx, 200, PageRenderer.renderRefusedPushes(layout, page));
         }
     }
 
-    void trash(Context ctx, PageLayout frame, PageData data)
+    void sendTrashPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        String search = search(ctx);
+        String search = readSearchParameter(ctx);
         TrashQuery query = new TrashQuery(SearchQuery.of(search), OptionalLong.empty(), OptionalLong.empty());
-        TrashPage page = TrashPage.of(search, query.find(data.groups(), data.now()), offset(ctx), frame::mayDelete);
-        if (!PageResponse.isKnown(ctx, frame, data, List.of(page.groups(), page.series()))) {
-            PageResponse.send(ctx, 200, Pages.trash(frame, page));
+        TrashPage page = TrashPage.of(search, query.find(data.stateView(), data.now()), parseOffset(ctx), layout::canDelete);
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.groupCount(), page.seriesCount()))) {
+            PageResponse.send(ctx, 200, PageRenderer.renderTrash(layout, page));
         }
     }
 
-    void rules(Context ctx, PageLayout frame, PageData data) throws IOException, SelectorTooExpensiveException {
-        if (!PageResponse.isKnown(ctx, frame, data, List.of())) {
-            PageResponse.send(ctx, 200, Pages.rules(frame, RulesPage.of(data.groups(), frame.user())));
+    void sendRulesPage(Context ctx, PageLayout layout, PageData data) throws IOException, SelectorTooExpensiveException {
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of())) {
+            PageResponse.send(ctx, 200, PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions())));
         }
     }
 
     /**
      * Parses the query like {@code /api/v2/groups}, except that the most recently pushed group comes first by default.
      */
-    private static GroupQuery groupQuery(Context ctx) throws InvalidParameterException {
-        Map<String, List<String>> parameters = given(ctx, "sort", "order", "cursor");
+    private static GroupQuery parseGroupQuery(Context ctx) throws InvalidParameterException {
+        Map<String, List<String>> parameters = selectParameters(ctx, "sort", "order", "cursor");
         if (parameters.putIfAbsent("sort", List.of("age")) == null) {
             parameters.putIfAbsent("order", List.of("asc"));
         }
-        parameters.put(SearchQuery.PARAMETER, List.of(search(ctx)));
-        parameters.put("limit", List.of(Integer.toString(Paging.ROWS)));
-        return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameters()));
+        parameters.put(SearchQuery.PARAMETER, List.of(readSearchParameter(ctx)));
+        parameters.put("limit", List.of(Integer.toString(Paging.PAGE_SIZE)));
+        return GroupQuery.of(Parameters.of(parameters, GroupQuery.parameterNames()));
     }
 
-    private static String search(Context ctx) {
-        return parameter(ctx, "q", "").strip();
+    private static String readSearchParameter(Context ctx) {
+        return readParameter(ctx, "q", "").strip();
     }
 
-    static String parameter(Context ctx, String name, String fallback) {
-        return QueryParameters.all(ctx).getOrDefault(name, List.of(fallback)).get(0);
+    static String readParameter(Context ctx, String name, String fallback) {
+        return QueryParameters.parseAll(ctx).getOrDefault(name, List.of(fallback)).get(0);
     }
 
-    private static long offset(Context ctx) throws InvalidParameterException {
-        return parameters(ctx, "offset").number("offset", 0, Integer.MAX_VALUE).orElse(0);
+    private static long parseOffset(Context ctx) throws InvalidParameterException {
+        return parseParameters(ctx, "offset").longValue("offset", 0, Integer.MAX_VALUE).orElse(0);
     }
 
-    private static Parameters parameters(Context ctx, String... known) throws InvalidParameterException {
-        return Parameters.of(given(ctx, known), known);
+    private static Parameters parseParameters(Context ctx, String... parameterNames) throws InvalidParameterException {
+        return Parameters.of(selectParameters(ctx, parameterNames), parameterNames);
     }
 
     /**
      * Returns only the query parameters with the given names. Unlike the API, the web UI ignores unknown parameters,
      * because other programs add them to links.
      */
-    private static Map<String, List<String>> given(Context ctx, String... known) {
-        Map<String, List<String>> given = new TreeMap<>(QueryParameters.all(ctx));
-        given.keySet().retainAll(List.of(known));
-        return given;
+    private static Map<String, List<String>> selectParameters(Context ctx, String... parameterNames) {
+        Map<String, List<String>> selected = new TreeMap<>(QueryParameters.parseAll(ctx));
+        selected.keySet().retainAll(List.of(parameterNames));
+        return selected;
     }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * share one URL.
  */
 public final class PageAsset implements Handler {
-    private static final Map<String, String> TYPES = Map.of(
+    private static final Map<String, String> CONTENT_TYPES = Map.of(
             "page.css",
             "text/css; charset=utf-8",
             "page.js",
@@ -32,10 +32,10 @@ public final class PageAsset implements Handler {
             PlainResponse.PLAIN_TEXT);
 
     private final byte[] content;
-    private final String type;
-    private final String tag;
+    private final String contentType;
+    private final String etag;
 
-    private PageAsset(String name, String type) {
+    private PageAsset(String name, String contentType) {
         try (InputStream in = PageAsset.class.getResourceAsStream("/page/" + name)) {
             if (in == null) {
                 throw new IllegalStateException("/page/" + name + " is missing from the JAR file");
@@ -44,30 +44,30 @@ public final class PageAsset implements Handler {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + name, e);
         }
-        this.type = type;
-        this.tag = "\"" + digest(content) + "\"";
+        this.contentType = contentType;
+        this.etag = "\"" + hashContent(content) + "\"";
     }
 
     /** Loads all static files from the classpath, keyed by file name. */
-    public static SortedMap<String, PageAsset> all() {
+    public static SortedMap<String, PageAsset> loadAll() {
         SortedMap<String, PageAsset> assets = new TreeMap<>();
-        TYPES.forEach((name, type) -> assets.put(name, new PageAsset(name, type)));
+        CONTENT_TYPES.forEach((name, contentType) -> assets.put(name, new PageAsset(name, contentType)));
         return assets;
     }
 
     @Override
     public void handle(Context ctx) throws IOException {
-        ctx.header("ETag", tag);
+        ctx.header("ETag", etag);
         ctx.header("Cache-Control", "no-cache");
         ctx.header("X-Content-Type-Options", "nosniff");
-        if (tag.equals(ctx.header("If-None-Match"))) {
-            PlainResponse.empty(ctx, 304);
+        if (etag.equals(ctx.header("If-None-Match"))) {
+            PlainResponse.sendEmpty(ctx, 304);
         } else {
-            PageResponse.sendCompressed(ctx, 200, type, content);
+            PageResponse.sendCompressed(ctx, 200, contentType, content);
         }
     }
 
-    private static String digest(byte[] content) {
+    private static String hashContent(byte[] content) {
         return HexFormat.of().formatHex(Sha256.of(content), 0, 8);
     }
 }

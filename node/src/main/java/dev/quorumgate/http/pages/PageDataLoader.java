@@ -43,7 +43,7 @@ public final class PageDataLoader {
     private static final Logger logger = LoggerFactory.getLogger(PageDataLoader.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final String THEME = "quorumgate-theme";
+    private static final String THEME_COOKIE = "quorumgate-theme";
 
     private final String nodeName;
     private final StateReader reader;
@@ -61,155 +61,155 @@ public final class PageDataLoader {
     }
 
     /** The reason why a page's data may be stale, as a short title and a full sentence. */
-    record Doubt(String title, String reason) {
-        static Doubt noMajority(String reason) {
-            return new Doubt("The cluster has no quorum.", reason);
+    record StalenessWarning(String title, String reason) {
+        static StalenessWarning noQuorum(String reason) {
+            return new StalenessWarning("The cluster has no quorum.", reason);
         }
     }
 
     /**
      * The data loaded for a page.
      *
-     * @param doubt the reason why the data may be stale, or empty if it includes every previously acknowledged write
+     * @param toStalenessWarning the reason why the data may be stale, or empty if it includes every previously acknowledged write
      */
-    record Seen(PageData data, Optional<Doubt> doubt) {
-        StateView groups() {
-            return data.groups();
+    record LoadedData(PageData data, Optional<StalenessWarning> toStalenessWarning) {
+        StateView stateView() {
+            return data.stateView();
         }
 
-        boolean isCurrent() {
-            return doubt.isEmpty();
+        boolean isUpToDate() {
+            return toStalenessWarning.isEmpty();
         }
     }
 
-    private record Read(StateView groups, Optional<Doubt> doubt) {}
+    private record ReadResult(StateView stateView, Optional<StalenessWarning> toStalenessWarning) {}
 
     /**
      * Loads the member reports and a state view, which is stale if a linearizable read fails or times out. The returned
      * supplier filters both by the client's permissions. Filtering is expensive, so it is deferred until the request
      * has a rendering permit.
      */
-    CompletableFuture<Supplier<Seen>> see(Context ctx) {
-        return read().thenCombine(cluster.survey().get(), (read, members) -> () -> {
-            Permissions user = Requests.permissions(ctx, read.groups);
-            StateView groups = AccessControl.permitted(user, read.groups, Permission.SCRAPE);
-            return new Seen(
-                    PageData.of(groups, AccessControl.permitted(user, members), user, Instant.now()), read.doubt);
+    CompletableFuture<Supplier<LoadedData>> load(Context ctx) {
+        return readStateView().thenCombine(cluster.pollMembers().get(), (read, members) -> () -> {
+            Permissions permissions = Requests.permissions(ctx, read.stateView);
+            StateView stateView = AccessControl.filterByPermission(permissions, read.stateView, Permission.SCRAPE);
+            return new LoadedData(
+                    PageData.of(stateView, AccessControl.filterByPermission(permissions, members), permissions, Instant.now()), read.toStalenessWarning);
         });
     }
 
-    private CompletableFuture<Read> read() {
+    private CompletableFuture<ReadResult> readStateView() {
         if (cluster.status().get().flatMap(RaftStatus::leader).isEmpty()) {
-            return CompletableFuture.completedFuture(stale(Doubt.noMajority("This node has no leader.")));
+            return CompletableFuture.completedFuture(readStaleView(StalenessWarning.noQuorum("This node has no leader.")));
         }
-        return reader.linearizable()
-                .thenApply(groups -> new Read(groups, Optional.empty()))
+        return reader.readLinearizable()
+                .thenApply(stateView -> new ReadResult(stateView, Optional.empty()))
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> stale(doubt(Futures.cause(failure))));
+                .exceptionally(failure -> readStaleView(toStalenessWarning(Futures.unwrap(failure))));
     }
 
-    private static Doubt doubt(Throwable cause) {
+    private static StalenessWarning toStalenessWarning(Throwable cause) {
         if (cause instanceof TimeoutException) {
             // The other members may be unreachable, or this node may be lagging.
-            return new Doubt(
+            return new StalenessWarning(
                     "Not confirmed.",
                     "A quorum did not confirm within " + TIMEOUT.toMillis() + " ms that this node is up to date.");
         }
         if (!(cause instanceof ReadUnavailableException)) {
             logger.error("a read for a web page failed unexpectedly", cause);
         }
-        return Doubt.noMajority(String.valueOf(cause.getMessage()));
+        return StalenessWarning.noQuorum(String.valueOf(cause.getMessage()));
     }
 
-    private Read stale(Doubt doubt) {
-        StateView view = reader.latest();
-        return new Read(
+    private ReadResult readStaleView(StalenessWarning staleness) {
+        StateView view = reader.latestView();
+        return new ReadResult(
                 view,
                 Optional.of(
                         view.isLoaded()
-                                ? doubt
-                                : new Doubt(
-                                        doubt.title(), doubt.reason() + " This node has not loaded its groups yet.")));
+                                ? staleness
+                                : new StalenessWarning(
+                                        staleness.title(), staleness.reason() + " This node has not loaded its groups yet.")));
     }
 
     /** Builds a page layout that shows only this node's alarms. */
-    PageLayout frame(Context ctx, PageLayout.Tab tab, Seen seen) {
-        NodeReport own = cluster.report().get();
-        return frame(ctx, tab, seen, own, own.alarms(), own.pushesRefusedBecause());
+    PageLayout buildLayout(Context ctx, PageLayout.Tab tab, LoadedData loaded) {
+        NodeReport localReport = cluster.localReport().get();
+        return buildLayout(ctx, tab, loaded, localReport, localReport.alarms(), localReport.pushRejectionReason());
     }
 
     /**
      * Builds a page layout that shows the given alarms.
      *
      * @param alarms the alarms to show, which may include alarms of other members
-     * @param refusal the reason why pushes are rejected, or empty if none is known
+     * @param refusalReason the reason why pushes are rejected, or empty if none is known
      */
-    PageLayout frame(
-            Context ctx, PageLayout.Tab tab, Seen seen, NodeReport own, List<Alarm> alarms, Optional<String> refusal) {
+    PageLayout buildLayout(
+            Context ctx, PageLayout.Tab tab, LoadedData loaded, NodeReport localReport, List<Alarm> alarms, Optional<String> refusalReason) {
         List<Notice> notices = new ArrayList<>();
-        readiness.brokenBecause().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
-        notices.addAll(standing(seen));
-        if (seen.isCurrent()) {
-            refusal.or(() -> cluster.pushesRefused().getAsBoolean()
+        readiness.fatalError().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
+        notices.addAll(buildStalenessNotices(loaded));
+        if (loaded.isUpToDate()) {
+            refusalReason.or(() -> cluster.pushesRefused().getAsBoolean()
                             ? Optional.of("a disk is nearly full; the Cluster page shows which one")
                             : Optional.empty())
-                    .ifPresent(reason -> notices.add(Notice.error("Pushes are rejected:", sentence(reason))));
+                    .ifPresent(reason -> notices.add(Notice.error("Pushes are rejected:", formatAsSentence(reason))));
         }
-        alarms.forEach(alarm -> notices.add(notice(alarm)));
+        alarms.forEach(alarm -> notices.add(toNotice(alarm)));
         return new PageLayout(
                 tab,
                 nodeName,
-                DisplayFormat.role(own.role()) + (own.drained() ? ", drained" : ""),
-                theme(ctx),
+                DisplayFormat.formatRole(localReport.role()) + (localReport.isDrained() ? ", drained" : ""),
+                readThemeCookie(ctx),
                 Requests.baseUrl(ctx, web),
                 web.prometheusUrl(),
-                HealthSummary.of(seen.data.members(), seen.isCurrent()),
-                seen.data.now(),
+                HealthSummary.of(loaded.data.members(), loaded.isUpToDate()),
+                loaded.data.now(),
                 notices,
-                Requests.permissions(ctx, seen.groups()),
+                Requests.permissions(ctx, loaded.stateView()),
                 !Requests.userNames(ctx).isEmpty());
     }
 
     /** Returns the notices that warn that this node is not ready or that the page may be stale. */
-    private List<Notice> standing(Seen seen) {
+    private List<Notice> buildStalenessNotices(LoadedData loaded) {
         List<Notice> notices = new ArrayList<>();
         readiness
-                .unreadyBecause()
+                .notReadyReason()
                 .ifPresent(reason -> notices.add(Notice.warning(
                         "Not ready.",
-                        sentence(reason)
-                                + (seen.isCurrent() ? " This page is current." : " This page may be out of date."))));
+                        formatAsSentence(reason)
+                                + (loaded.isUpToDate() ? " This page is current." : " This page may be out of date."))));
         // Startup and shutdown do not indicate a loss of quorum, but a drained node may have lost its quorum as well.
         if (notices.isEmpty() || readiness.isDrained()) {
-            seen.doubt.map(this::notice).ifPresent(notices::add);
+            loaded.toStalenessWarning.map(this::toNotice).ifPresent(notices::add);
         }
         return notices;
     }
 
-    private Notice notice(Doubt doubt) {
-        String confirmed = reader.sinceConfirmed()
-                .map(it -> " (last confirmed " + DisplayFormat.span(it.toSeconds()) + " ago)")
+    private Notice toNotice(StalenessWarning staleness) {
+        String lastConfirmed = reader.timeSinceConfirmedRead()
+                .map(age -> " (last confirmed " + DisplayFormat.formatDuration(age.toSeconds()) + " ago)")
                 .orElse("");
         return Notice.error(
-                doubt.title,
-                sentence(doubt.reason) + " Pushes and deletions fail without a quorum. This data may be out of date"
-                        + confirmed + ".");
+                staleness.title,
+                formatAsSentence(staleness.reason) + " Pushes and deletions fail without a quorum. This data may be out of date"
+                        + lastConfirmed + ".");
     }
 
-    private static Notice notice(Alarm alarm) {
+    private static Notice toNotice(Alarm alarm) {
         return Notice.error(
-                alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.second(alarm.since()) + ":",
-                sentence(alarm.detail()));
+                alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.formatTimeToSecond(alarm.since()) + ":",
+                formatAsSentence(alarm.detail()));
     }
 
-    private static String sentence(String text) {
-        String upper = text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
-        return upper.endsWith(".") ? upper : upper + ".";
+    private static String formatAsSentence(String text) {
+        String capitalized = text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+        return capitalized.endsWith(".") ? capitalized : capitalized + ".";
     }
 
-    private static String theme(Context ctx) {
-        for (HttpCookie cookie : Request.getCookies(Requests.sent(ctx))) {
-            if (cookie.getName().equals(THEME) && List.of("light", "dark").contains(cookie.getValue())) {
+    private static String readThemeCookie(Context ctx) {
+        for (HttpCookie cookie : Request.getCookies(Requests.originalRequest(ctx))) {
+            if (cookie.getName().equals(THEME_COOKIE) && List.of("light", "dark").contains(cookie.getValue())) {
                 return cookie.getValue();
             }
         }

@@ -18,10 +18,10 @@ import java.util.zip.GZIPOutputStream;
 
 /** Sends web UI responses. The content security policy of HTML pages allows only same-origin resources. */
 final class PageResponse {
-    private static final int COMPRESSED_MIN = 1400;
+    private static final int GZIP_BYTES_MIN = 1400;
 
     /** The default security and caching headers. Headers from the web configuration take precedence. */
-    private static final Map<String, String> HEADERS = Map.of(
+    private static final Map<String, String> DEFAULT_HEADERS = Map.of(
             "Content-Security-Policy",
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
                     + " form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
@@ -38,7 +38,7 @@ final class PageResponse {
 
     static void send(Context ctx, int status, byte[] html) throws IOException {
         HttpServletResponse response = ctx.res();
-        HEADERS.forEach((name, value) -> {
+        DEFAULT_HEADERS.forEach((name, value) -> {
             if (!response.containsHeader(name)) {
                 response.setHeader(name, value);
             }
@@ -47,11 +47,11 @@ final class PageResponse {
     }
 
     /** Sends a response body, gzip-compressed if it is large enough and the client accepts gzip. */
-    static void sendCompressed(Context ctx, int status, String type, byte[] body) throws IOException {
+    static void sendCompressed(Context ctx, int status, String contentType, byte[] body) throws IOException {
         ctx.header("Vary", "Accept-Encoding");
-        if (body.length < COMPRESSED_MIN
-                || AcceptEncoding.preferred(Requests.header(ctx, "Accept-Encoding")) != Compression.GZIP) {
-            PlainResponse.bytes(ctx, status, type, body);
+        if (body.length < GZIP_BYTES_MIN
+                || AcceptEncoding.negotiate(Requests.header(ctx, "Accept-Encoding")) != Compression.GZIP) {
+            PlainResponse.sendBytes(ctx, status, contentType, body);
             return;
         }
         ByteArrayOutputStream compressed = new ByteArrayOutputStream(body.length / 4);
@@ -59,7 +59,7 @@ final class PageResponse {
             out.write(body);
         }
         ctx.header("Content-Encoding", "gzip");
-        PlainResponse.bytes(ctx, status, type, compressed.toByteArray());
+        PlainResponse.sendBytes(ctx, status, contentType, compressed.toByteArray());
     }
 
     /**
@@ -67,28 +67,28 @@ final class PageResponse {
      * page's data instead of its HTML, because the page script polls every few seconds and updates relative times
      * itself.
      *
-     * @param timed the page content that can change with time even if the state does not
+     * @param timeDependent the page content that can change with time even if the state does not
      * @return true if a 304 response was sent
      */
-    static boolean isKnown(Context ctx, PageLayout frame, PageData data, List<?> timed) {
-        StateView view = data.groups();
-        long state =
+    static boolean trySendNotModified(Context ctx, PageLayout layout, PageData data, List<?> timeDependent) {
+        StateView view = data.stateView();
+        long stateHash =
                 Hash64.mix(view.position().comparableHash(), view.position().appliedIndex());
-        long around = Hash64.mix(
-                Hash64.of(List.of(frame.notices(), frame.health(), data.refused(), timed)
+        long contextHash = Hash64.mix(
+                Hash64.of(List.of(layout.notices(), layout.health(), data.refusedPushes(), timeDependent)
                         .toString()),
-                frame.role().hashCode());
-        around = Hash64.mix(around, String.valueOf(ctx.queryString()).hashCode());
-        around = Hash64.mix(
-                around, frame.node().hashCode()); // the node may change behind a load balancer
-        String tag = "W/\""
+                layout.role().hashCode());
+        contextHash = Hash64.mix(contextHash, String.valueOf(ctx.queryString()).hashCode());
+        contextHash = Hash64.mix(
+                contextHash, layout.nodeName().hashCode()); // the node may change behind a load balancer
+        String etag = "W/\""
                 + Long.toHexString(
-                        Hash64.mix(state, Hash64.mix(around, frame.theme().hashCode()))) + "\"";
-        ctx.header("ETag", tag);
-        if (!tag.equals(ctx.header("If-None-Match"))) {
+                        Hash64.mix(stateHash, Hash64.mix(contextHash, layout.theme().hashCode()))) + "\"";
+        ctx.header("ETag", etag);
+        if (!etag.equals(ctx.header("If-None-Match"))) {
             return false;
         }
-        PlainResponse.empty(ctx, 304);
+        PlainResponse.sendEmpty(ctx, 304);
         return true;
     }
 }

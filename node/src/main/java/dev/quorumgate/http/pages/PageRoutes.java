@@ -14,7 +14,7 @@ import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.PageLayout;
-import dev.quorumgate.http.pages.view.Pages;
+import dev.quorumgate.http.pages.view.PageRenderer;
 import dev.quorumgate.http.pages.view.StatusPage;
 import dev.quorumgate.http.server.LinearizableReads;
 import dev.quorumgate.http.server.PlainResponse;
@@ -35,174 +35,174 @@ import java.util.stream.Stream;
 
 /** Handles the web UI routes. Pages also work without a quorum, and then warn that their data may be stale. */
 public final class PageRoutes {
-    private final PageDataLoader views;
-    private final ConcurrencyLimit renderers =
+    private final PageDataLoader loader;
+    private final ConcurrencyLimit renderLimit =
             new ConcurrencyLimit(ServerLimits.PAGES_MAX, ServerLimits.PAGES_WAITING_MAX, "pages");
-    private final ListPages lists;
+    private final ListPages listPages;
     private final LinearizableReads reads;
     private final NodeInfo info;
     private final ClusterInfo cluster;
     private final NodeConfig.Web web;
-    private final NameRules names;
+    private final NameRules nameRules;
 
     public PageRoutes(
-            PageDataLoader views,
+            PageDataLoader loader,
             LinearizableReads reads,
             NodeInfo info,
             ClusterInfo cluster,
             NodeConfig.Web web,
-            NameRules names) {
-        this.views = views;
-        this.lists = new ListPages(web, names);
+            NameRules nameRules) {
+        this.loader = loader;
+        this.listPages = new ListPages(web, nameRules);
         this.reads = reads;
         this.info = info;
         this.cluster = cluster;
         this.web = web;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
     /** Serves the home page: the job list, or the group list if the request has group list parameters. */
-    public void first(Context ctx) {
-        if (ListPages.asksForGroups(ctx)) {
-            groups(ctx);
+    public void serveHomePage(Context ctx) {
+        if (ListPages.isGroupListRequest(ctx)) {
+            serveGroupsPage(ctx);
         } else {
-            list(ctx, PageLayout.Tab.JOBS, lists::jobs);
+            serveListPage(ctx, PageLayout.Tab.JOBS, listPages::sendJobsPage);
         }
     }
 
-    public void groups(Context ctx) {
-        list(ctx, PageLayout.Tab.GROUPS, lists::groups);
+    public void serveGroupsPage(Context ctx) {
+        serveListPage(ctx, PageLayout.Tab.GROUPS, listPages::sendGroupsPage);
     }
 
-    public void refused(Context ctx) {
-        list(ctx, PageLayout.Tab.REFUSED, lists::refused);
+    public void serveRefusedPushesPage(Context ctx) {
+        serveListPage(ctx, PageLayout.Tab.REFUSED, listPages::sendRefusedPushesPage);
     }
 
-    public void trash(Context ctx) {
-        list(ctx, PageLayout.Tab.TRASH, lists::trash);
+    public void serveTrashPage(Context ctx) {
+        serveListPage(ctx, PageLayout.Tab.TRASH, listPages::sendTrashPage);
     }
 
-    public void rules(Context ctx) {
-        list(ctx, PageLayout.Tab.RULES, lists::rules);
+    public void serveRulesPage(Context ctx) {
+        serveListPage(ctx, PageLayout.Tab.RULES, listPages::sendRulesPage);
     }
 
     /** Renders a page from the loaded data, and sends it. */
-    private interface Use {
-        void of(PageDataLoader.Seen seen) throws IOException;
+    private interface PageAction {
+        void respond(PageDataLoader.LoadedData loaded) throws IOException;
     }
 
-    private void render(Context ctx, Use use) {
-        Executor pool = Requests.pool(ctx);
-        ctx.future(() -> views.see(ctx)
+    private void loadAndRender(Context ctx, PageAction action) {
+        Executor pool = Requests.threadPool(ctx);
+        ctx.future(() -> loader.load(ctx)
                 .thenComposeAsync(
-                        seen -> renderers.run(
+                        loaded -> renderLimit.run(
                                 () -> {
-                                    PlainResponse.unchecked(() -> use.of(seen.get()));
+                                    PlainResponse.runUnchecked(() -> action.respond(loaded.get()));
                                     return null;
                                 },
                                 pool),
                         pool));
     }
 
-    private void list(Context ctx, PageLayout.Tab tab, ListPages.Page page) {
-        render(ctx, seen -> ListPages.send(page, ctx, views.frame(ctx, tab, seen), seen.data()));
+    private void serveListPage(Context ctx, PageLayout.Tab tab, ListPages.PageSender sender) {
+        loadAndRender(ctx, loaded -> ListPages.sendPageOrError(sender, ctx, loader.buildLayout(ctx, tab, loaded), loaded.data()));
     }
 
-    public void job(Context ctx) {
-        list(ctx, PageLayout.Tab.JOBS, lists::job);
+    public void serveJobPage(Context ctx) {
+        serveListPage(ctx, PageLayout.Tab.JOBS, listPages::sendJobPage);
     }
 
-    public void group(Context ctx) {
-        Optional<GroupingKey> key = key(ctx);
-        render(ctx, seen -> {
-            PageLayout frame = views.frame(ctx, PageLayout.Tab.GROUPS, seen);
-            Optional<Group> group = key.flatMap(it -> GroupsV2.find(seen.groups(), it));
+    public void serveGroupPage(Context ctx) {
+        Optional<GroupingKey> key = parseGroupingKey(ctx);
+        loadAndRender(ctx, loaded -> {
+            PageLayout layout = loader.buildLayout(ctx, PageLayout.Tab.GROUPS, loaded);
+            Optional<Group> group = key.flatMap(groupingKey -> GroupsV2.findGroup(loaded.stateView(), groupingKey));
             if (group.isEmpty()) {
-                PageResponse.send(ctx, 404, Pages.failure(frame, "No such group", missing(key)));
-            } else if (!PageResponse.isKnown(
+                PageResponse.send(ctx, 404, PageRenderer.renderNotFound(layout, "No such group", groupNotFoundMessage(key)));
+            } else if (!PageResponse.trySendNotModified(
                     ctx,
-                    frame,
-                    seen.data(),
+                    layout,
+                    loaded.data(),
                     List.of(
-                            seen.data().judge().faultOf(group.get()),
-                            seen.data().judge().missedRunOf(group.get())))) {
-                PageResponse.send(ctx, 200, Pages.group(frame, seen.data(), group.get(), names));
+                            loaded.data().evaluator().findFailure(group.get()),
+                            loaded.data().evaluator().findMissedRunTime(group.get())))) {
+                PageResponse.send(ctx, 200, PageRenderer.renderGroup(layout, loaded.data(), group.get(), nameRules));
             }
         });
     }
 
-    public void text(Context ctx) {
-        Optional<GroupingKey> key = key(ctx);
-        ctx.future(() -> reads.answer(ctx, (groups, out) -> {
-            Optional<Group> group = key.flatMap(it -> GroupsV2.find(groups, it));
+    public void serveGroupAsText(Context ctx) {
+        Optional<GroupingKey> key = parseGroupingKey(ctx);
+        ctx.future(() -> reads.respond(ctx, (view, out) -> {
+            Optional<Group> group = key.flatMap(groupingKey -> GroupsV2.findGroup(view, groupingKey));
             if (group.isEmpty()) {
-                throw new RequestException(RefusalReason.NOT_FOUND, missing(key));
+                throw new RequestException(RefusalReason.NOT_FOUND, groupNotFoundMessage(key));
             }
-            PlainResponse.contentType(ctx, PlainResponse.PLAIN_TEXT);
+            PlainResponse.setContentType(ctx, PlainResponse.PLAIN_TEXT);
             ctx.header("X-Content-Type-Options", "nosniff");
             GroupTextWriter.write(group.get(), out);
         }));
     }
 
-    private static String missing(Optional<GroupingKey> key) {
-        return key.map(it -> "Group " + it + " does not exist. If it was deleted, the trash may still have it.")
+    private static String groupNotFoundMessage(Optional<GroupingKey> key) {
+        return key.map(groupingKey -> "Group " + groupingKey + " does not exist. If it was deleted, the trash may still have it.")
                 .orElse("A group URL must contain each grouping label once, including job: group?job=some_job");
     }
 
-    public void cluster(Context ctx) {
-        render(ctx, seen -> cluster(ctx, seen, seen.data().members()));
+    public void serveClusterPage(Context ctx) {
+        loadAndRender(ctx, loaded -> sendClusterPage(ctx, loaded, loaded.data().members()));
     }
 
-    private void cluster(Context ctx, PageDataLoader.Seen seen, ClusterView view) throws IOException {
-        NodeReport own = cluster.report().get();
+    private void sendClusterPage(Context ctx, PageDataLoader.LoadedData loaded, ClusterView view) throws IOException {
+        NodeReport localReport = cluster.localReport().get();
         List<Alarm> alarms = Stream.concat(
-                        own.alarms().stream(),
+                        localReport.alarms().stream(),
                         view.reports().values().stream()
-                                .filter(report -> !report.self().equals(own.self()))
+                                .filter(report -> !report.self().equals(localReport.self()))
                                 .flatMap(report -> report.alarms().stream()))
                 .toList();
-        PageLayout frame = views.frame(
-                ctx, PageLayout.Tab.CLUSTER, seen, own, alarms, view.pushesRefusedBecause(seen.isCurrent()));
-        ClusterPage page = ClusterPage.of(cluster.id().get(), own, view, seen.isCurrent());
-        PageResponse.send(ctx, 200, Pages.cluster(frame, page));
+        PageLayout layout = loader.buildLayout(
+                ctx, PageLayout.Tab.CLUSTER, loaded, localReport, alarms, view.pushRejectionReason(loaded.isUpToDate()));
+        ClusterPage page = ClusterPage.of(cluster.id().get(), localReport, view, loaded.isUpToDate());
+        PageResponse.send(ctx, 200, PageRenderer.renderCluster(layout, page));
     }
 
-    public void status(Context ctx) {
-        render(ctx, seen -> {
+    public void serveStatusPage(Context ctx) {
+        loadAndRender(ctx, loaded -> {
             StatusPage page = StatusPage.of(
-                    info.build(),
+                    info.pushgatewayBuildInfo(),
                     info.flags(),
                     info.startedAt(),
-                    seen.groups(),
+                    loaded.stateView(),
                     cluster.id().get(),
-                    cluster.report().get(),
+                    cluster.localReport().get(),
                     cluster.statistics().get(),
                     web.telemetryPath());
-            PageResponse.send(ctx, 200, Pages.status(views.frame(ctx, PageLayout.Tab.STATUS, seen), page));
+            PageResponse.send(ctx, 200, PageRenderer.renderStatus(loader.buildLayout(ctx, PageLayout.Tab.STATUS, loaded), page));
         });
     }
 
-    public void manual(Context ctx) {
-        String name = ListPages.parameter(ctx, "page", ManualPage.FIRST);
-        render(ctx, seen -> {
-            PageLayout frame = views.frame(ctx, PageLayout.Tab.DOCS, seen);
+    public void serveManualPage(Context ctx) {
+        String name = ListPages.readParameter(ctx, "page", ManualPage.INDEX_PATH);
+        loadAndRender(ctx, loaded -> {
+            PageLayout layout = loader.buildLayout(ctx, PageLayout.Tab.DOCS, loaded);
             Optional<ManualPage> page = ManualPage.of(name);
             if (page.isPresent()) {
-                PageResponse.send(ctx, 200, Pages.manual(frame, page.get()));
+                PageResponse.send(ctx, 200, PageRenderer.renderManual(layout, page.get()));
             } else {
                 PageResponse.send(
                         ctx,
                         404,
-                        Pages.failure(frame, "No such page", "The documentation has no page with this name."));
+                        PageRenderer.renderNotFound(layout, "No such page", "The documentation has no page with this name."));
             }
         });
     }
 
     /** Parses the query parameters as grouping labels. Returns empty if they do not form a valid grouping key. */
-    private static Optional<GroupingKey> key(Context ctx) {
+    private static Optional<GroupingKey> parseGroupingKey(Context ctx) {
         List<Label> labels = new ArrayList<>();
         try {
-            QueryParameters.all(ctx)
+            QueryParameters.parseAll(ctx)
                     .forEach((name, values) -> values.forEach(value -> labels.add(new Label(name, value))));
             return Optional.of(GroupingKey.of(labels));
         } catch (IllegalArgumentException e) {

@@ -12,23 +12,23 @@ import io.javalin.http.Context;
  * deletion is applied, so no later scrape returns the groups. The Pushgateway only queues the deletion.
  */
 public final class DeleteHandler {
-    private final NameRules names;
+    private final NameRules nameRules;
     private final DeletionService deletions;
 
-    public DeleteHandler(NameRules names, DeletionService deletions) {
-        this.names = names;
+    public DeleteHandler(NameRules nameRules, DeletionService deletions) {
+        this.nameRules = nameRules;
         this.deletions = deletions;
     }
 
-    public void delete(Context ctx) {
-        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, names);
-        ctx.future(() -> deletions.deleteGroup(Requests.client(ctx), key).thenAccept(deleted -> {
-            HintHeader.add(ctx, key, deleted.hint());
-            PlainResponse.empty(ctx, 202);
+    public void deleteGroup(Context ctx) {
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, nameRules);
+        ctx.future(() -> deletions.deleteGroup(Requests.clientOf(ctx), key).thenAccept(outcome -> {
+            HintHeader.add(ctx, key, outcome.hint());
+            PlainResponse.sendEmpty(ctx, 202);
         }));
     }
 
     public void wipe(Context ctx) {
-        ctx.future(() -> deletions.wipe(Requests.client(ctx)).thenAccept(deleted -> PlainResponse.empty(ctx, 202)));
+        ctx.future(() -> deletions.wipe(Requests.clientOf(ctx)).thenAccept(outcome -> PlainResponse.sendEmpty(ctx, 202)));
     }
 }

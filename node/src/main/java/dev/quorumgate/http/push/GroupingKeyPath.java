@@ -47,17 +47,17 @@ public final class GroupingKeyPath {
             "\nlabel names consist of letters, digits and underscores, and must not start with a digit or __; other names that do not start with __ need --push.enable-utf8-names";
 
     private final String jobComponent;
-    private final boolean jobIsBase64;
+    private final boolean isJobBase64;
     /** The path components after the job name: alternating label names and values. */
     private final List<String> pairs;
 
-    private final NameRules rules;
+    private final NameRules nameRules;
 
-    private GroupingKeyPath(String jobComponent, boolean jobIsBase64, List<String> pairs, NameRules rules) {
+    private GroupingKeyPath(String jobComponent, boolean isJobBase64, List<String> pairs, NameRules nameRules) {
         this.jobComponent = jobComponent;
-        this.jobIsBase64 = jobIsBase64;
+        this.isJobBase64 = isJobBase64;
         this.pairs = pairs;
-        this.rules = rules;
+        this.nameRules = nameRules;
     }
 
     /**
@@ -67,11 +67,11 @@ public final class GroupingKeyPath {
      * @param base the route's prefix before {@code /job}
      * @throws RequestException if the path is malformed, with the Pushgateway's error message
      */
-    public static GroupingKey parse(RequestPath path, String base, NameRules rules) {
+    public static GroupingKey parse(RequestPath path, String base, NameRules nameRules) {
         // An encoded slash belongs to its value, unless the client has encoded the whole path.
-        boolean isPlain =
+        boolean hasLiteralSlashes =
                 path.decoded().startsWith(base + JOB_PATH) || path.decoded().startsWith(base + BASE64_JOB_PATH);
-        List<String> components = (isPlain ? path : path.withEncodedSlashesAsSeparators())
+        List<String> components = (hasLiteralSlashes ? path : path.withEncodedSlashesAsSeparators())
                 .withoutPrefix(base)
                 .components();
         List<String> pairs = components.subList(2, components.size());
@@ -82,14 +82,14 @@ public final class GroupingKeyPath {
                         components.get(1),
                         components.get(0).endsWith(BASE64_SUFFIX),
                         endsInSlash ? pairs.subList(0, pairs.size() - 1) : pairs,
-                        rules)
-                .key();
+                        nameRules)
+                .toGroupingKey();
     }
 
-    private GroupingKey key() {
-        String job = job();
+    private GroupingKey toGroupingKey() {
+        String job = decodeJobName();
         Map<String, String> labels = new TreeMap<>();
-        addPairs(labels);
+        parseLabelPairsInto(labels);
         if (job.isEmpty()) {
             throw new RequestException(
                     RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
@@ -103,47 +103,47 @@ public final class GroupingKeyPath {
         }
         List<Label> decoded = new ArrayList<>(labels.size());
         for (Map.Entry<String, String> label : labels.entrySet()) {
-            decoded.add(new Label(label.getKey(), utf8(label.getKey(), label.getValue())));
+            decoded.add(new Label(label.getKey(), decodeLabelValue(label.getKey(), label.getValue())));
         }
         return GroupingKey.of(decoded);
     }
 
-    private String job() {
-        return jobIsBase64 ? fromBase64(jobComponent, valid -> "in job name " + quote(valid)) : jobComponent;
+    private String decodeJobName() {
+        return isJobBase64 ? decodeBase64Component(jobComponent, decodedPrefix -> "in job name " + quote(decodedPrefix)) : jobComponent;
     }
 
-    private void addPairs(Map<String, String> labels) {
+    private void parseLabelPairsInto(Map<String, String> labels) {
         // Only the last label value may be empty. For any other empty component, the Pushgateway redirects to a path
         // without it, which has different labels.
-        boolean hasHole = pairs.indexOf("") >= 0 && pairs.indexOf("") < pairs.size() - 1;
+        boolean hasEmptyComponent = pairs.indexOf("") >= 0 && pairs.indexOf("") < pairs.size() - 1;
         if (pairs.size() % 2 != 0) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "odd number of components in label string " + quotedPairs()
-                            + (hasHole ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE));
+                    "odd number of components in label string " + quoteLabelPairs()
+                            + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE));
         }
         for (int i = 0; i < pairs.size(); i += 2) {
             String component = pairs.get(i);
             String value = pairs.get(i + 1);
-            boolean base64 = component.endsWith(BASE64_SUFFIX);
-            String written = base64 ? component.substring(0, component.length() - BASE64_SUFFIX.length()) : component;
-            Optional<String> name = labelName(written);
+            boolean isBase64 = component.endsWith(BASE64_SUFFIX);
+            String rawName = isBase64 ? component.substring(0, component.length() - BASE64_SUFFIX.length()) : component;
+            Optional<String> name = parseLabelName(rawName);
             if (name.isEmpty()) {
                 throw new RequestException(
                         RefusalReason.MALFORMED,
-                        "improper label name " + quote(written) + (hasHole ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
+                        "improper label name " + quote(rawName) + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
             }
             labels.put(
                     name.get(),
-                    base64 ? fromBase64(value, valid -> "for label " + asText(written) + "=" + quote(value)) : value);
+                    isBase64 ? decodeBase64Component(value, decodedPrefix -> "for label " + decodeValidUtf8(rawName) + "=" + quote(value)) : value);
         }
-        if (hasHole) {
+        if (hasEmptyComponent) {
             throw new RequestException(
-                    RefusalReason.MALFORMED, "improper label string " + quotedPairs() + EMPTY_VALUE_ADVICE);
+                    RefusalReason.MALFORMED, "improper label string " + quoteLabelPairs() + EMPTY_VALUE_ADVICE);
         }
     }
 
-    private String quotedPairs() {
+    private String quoteLabelPairs() {
         return quote("/" + String.join("/", pairs));
     }
 
@@ -151,44 +151,44 @@ public final class GroupingKeyPath {
      * Decodes a label name from the path, or returns empty if the name is invalid or reserved. Unlike the Pushgateway,
      * also checks for the reserved prefix after unescaping.
      */
-    private Optional<String> labelName(String written) {
-        return text(written)
+    private Optional<String> parseLabelName(String rawName) {
+        return tryDecodeUtf8(rawName)
                 .filter(text -> !text.startsWith(RESERVED_PREFIX))
-                .map(rules::labelInPath)
-                .filter(name -> rules.allowsLabel(name) && !name.startsWith(RESERVED_PREFIX));
+                .map(nameRules::decodePathLabelName)
+                .filter(name -> nameRules.isValidLabelName(name) && !name.startsWith(RESERVED_PREFIX));
     }
 
     /**
      * Decodes URL-safe base64. As in Go, any number of trailing {@code =} is allowed, and line breaks are ignored.
      *
-     * @param where describes the path component for the error message, given the successfully decoded prefix
+     * @param errorContext describes the path component for the error message, given the successfully decoded prefix
      * @return the decoded bytes, one per character
      */
-    private static String fromBase64(String component, UnaryOperator<String> where) {
+    private static String decodeBase64Component(String component, UnaryOperator<String> errorContext) {
         int end = component.length();
         while (end > 0 && component.charAt(end - 1) == '=') {
             end--;
         }
-        int valid = 0;
-        while (valid < end && (BASE64_ALPHABET + "\r\n").indexOf(component.charAt(valid)) >= 0) {
-            valid++;
+        int validLength = 0;
+        while (validLength < end && (BASE64_ALPHABET + "\r\n").indexOf(component.charAt(validLength)) >= 0) {
+            validLength++;
         }
-        String digits = component.substring(0, valid).replace("\r", "").replace("\n", "");
-        if (valid < end || digits.length() % 4 == 1) {
+        String digits = component.substring(0, validLength).replace("\r", "").replace("\n", "");
+        if (validLength < end || digits.length() % 4 == 1) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "invalid base64 encoding " + where.apply(decode(digits.substring(0, digits.length() / 4 * 4)))
-                            + ": illegal base64 data at input byte " + Math.min(valid, end - 1) + BASE64_ADVICE);
+                    "invalid base64 encoding " + errorContext.apply(decodeValidBase64(digits.substring(0, digits.length() / 4 * 4)))
+                            + ": illegal base64 data at input byte " + Math.min(validLength, end - 1) + BASE64_ADVICE);
         }
-        return decode(digits);
+        return decodeValidBase64(digits);
     }
 
-    private static String decode(String base64) {
+    private static String decodeValidBase64(String base64) {
         return new String(Base64.getUrlDecoder().decode(base64), StandardCharsets.ISO_8859_1);
     }
 
     /** Decodes a label name whose bytes are already known to be valid UTF-8. */
-    private static String asText(String name) {
+    private static String decodeValidUtf8(String name) {
         return new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
@@ -196,8 +196,8 @@ public final class GroupingKeyPath {
      * Decodes a label value, and rejects invalid UTF-8. The Pushgateway stores invalid values, but no scraper can read
      * them.
      */
-    private static String utf8(String name, String bytes) {
-        Optional<String> text = text(bytes);
+    private static String decodeLabelValue(String name, String bytes) {
+        Optional<String> text = tryDecodeUtf8(bytes);
         if (text.isEmpty()) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
@@ -208,7 +208,7 @@ public final class GroupingKeyPath {
     }
 
     /** Decodes a string with one character per byte as UTF-8. Returns empty if the bytes are malformed. */
-    private static Optional<String> text(String bytes) {
+    private static Optional<String> tryDecodeUtf8(String bytes) {
         if (Utf8Length.of(bytes) == bytes.length()) {
             return Optional.of(bytes); // ASCII
         }
@@ -223,7 +223,7 @@ public final class GroupingKeyPath {
     }
 
     private static String quote(String bytes) {
-        byte[] quoted = bytes.getBytes(StandardCharsets.ISO_8859_1);
-        return GoQuote.quote(quoted, 0, quoted.length);
+        byte[] rawBytes = bytes.getBytes(StandardCharsets.ISO_8859_1);
+        return GoQuote.quote(rawBytes, 0, rawBytes.length);
     }
 }

@@ -14,12 +14,12 @@ import java.util.Optional;
 public final class HintHeader {
     static final String NAME = "Quorumgate-Hint";
 
-    private static final int SHOWN_CHARACTERS_MAX = 200;
+    private static final int EXCERPT_LENGTH_MAX = 200;
 
     private HintHeader() {}
 
     static void add(Context ctx, GroupingKey key, Optional<Hint> hint) {
-        hint.ifPresent(given -> ctx.header(NAME, text(key, given)));
+        hint.ifPresent(value -> ctx.header(NAME, formatHint(key, value)));
     }
 
     /**
@@ -29,14 +29,14 @@ public final class HintHeader {
     public static void add(Context ctx, List<Warning> warnings) {
         if (!warnings.isEmpty()) {
             Warning first = warnings.get(0);
-            ctx.header(NAME, new Warning(first.kind(), shown(first.subject())).text());
+            ctx.header(NAME, new Warning(first.kind(), sanitizeForHeader(first.subject())).formatMessage());
         }
     }
 
-    private static String text(GroupingKey key, Hint hint) {
-        if (hint instanceof Hint.NoSuchGroup none) {
-            return "no group " + shown(key.toString()) + "; " + groups(none.groupsOfJob()) + " job=\""
-                    + shown(key.job()) + "\"";
+    private static String formatHint(GroupingKey key, Hint hint) {
+        if (hint instanceof Hint.NoSuchGroup noSuchGroup) {
+            return "no group " + sanitizeForHeader(key.toString()) + "; " + formatGroupCount(noSuchGroup.groupsOfJob()) + " job=\""
+                    + sanitizeForHeader(key.job()) + "\"";
         }
         if (hint instanceof Hint.NotRestorable) {
             return "the group cannot be restored, because the trash has no space for it";
@@ -44,17 +44,17 @@ public final class HintHeader {
         if (hint instanceof Hint.Repeated) {
             return Hint.Repeated.SENTENCE;
         }
-        if (hint instanceof Hint.Treatment treatment) {
-            return shown(treatment.sentence());
+        if (hint instanceof Hint.MetricNotice treatment) {
+            return sanitizeForHeader(treatment.message());
         }
         // The other hints concern imports, which do not use HTTP.
-        String other = ((Hint.AlternatingSources) hint).otherHost();
-        return "host " + shown(other)
+        String otherHost = ((Hint.AlternatingSources) hint).otherHost();
+        return "host " + sanitizeForHeader(otherHost)
                 + " and this host keep replacing the same group, so the metrics of one of them "
                 + "are always lost; give each its own grouping label, such as instance";
     }
 
-    private static String groups(int count) {
+    private static String formatGroupCount(int count) {
         if (count == Hint.NoSuchGroup.GROUPS_OF_JOB_MAX) {
             return count + " groups or more have";
         }
@@ -65,11 +65,11 @@ public final class HintHeader {
      * Truncates a string and replaces everything but printable ASCII with {@code ?}, because a label value can have any
      * length and content.
      */
-    private static String shown(String text) {
-        StringBuilder shown = new StringBuilder();
-        text.codePoints().limit(SHOWN_CHARACTERS_MAX).forEach(c -> shown.append(c >= ' ' && c <= '~' ? (char) c : '?'));
-        return text.codePointCount(0, text.length()) > SHOWN_CHARACTERS_MAX
-                ? shown.append("...").toString()
-                : shown.toString();
+    private static String sanitizeForHeader(String text) {
+        StringBuilder sanitized = new StringBuilder();
+        text.codePoints().limit(EXCERPT_LENGTH_MAX).forEach(c -> sanitized.append(c >= ' ' && c <= '~' ? (char) c : '?'));
+        return text.codePointCount(0, text.length()) > EXCERPT_LENGTH_MAX
+                ? sanitized.append("...").toString()
+                : sanitized.toString();
     }
 }

@@ -6,7 +6,7 @@ import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.json.PushReport;
+import dev.quorumgate.http.json.MultiPushResponse;
 import dev.quorumgate.http.json.PushRequest;
 import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
@@ -35,42 +35,42 @@ public final class MultiPushHandler implements Handler {
 
     @Override
     public void handle(Context ctx) throws InvalidParameterException {
-        boolean isDryRun = QueryParameters.of(ctx, DRY_RUN).isOn(DRY_RUN);
-        Client client = Requests.client(ctx);
-        if (!isJson(ctx)) {
-            throw isDryRun ? notJson() : service.refuse(client, notJson());
+        boolean isDryRun = QueryParameters.of(ctx, DRY_RUN).booleanValue(DRY_RUN);
+        Client client = Requests.clientOf(ctx);
+        if (!hasJsonContentType(ctx)) {
+            throw isDryRun ? unsupportedTypeError() : service.recordRefusal(client, unsupportedTypeError());
         }
         ctx.future(() -> isDryRun
-                ? dryRun(ctx, client)
-                : service.pushAll(client, bodies.of(ctx), PushRequest::parse)
-                        .thenAccept(result -> answer(ctx, result)));
+                ? handleDryRun(ctx, client)
+                : service.pushAll(client, bodies.bodyOf(ctx), PushRequest::parse)
+                        .thenAccept(result -> respond(ctx, result)));
     }
 
-    private void answer(Context ctx, PushResult result) {
+    private void respond(Context ctx, PushResult result) {
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
             JsonResponse.send(
-                    ctx, PushReport.stored(accepted.keys(), service.settings().names()));
+                    ctx, MultiPushResponse.buildAcceptedResult(accepted.keys(), service.settings().nameRules()));
         } else if (result instanceof PushResult.Refused refused) {
             throw refused.refusal();
         }
     }
 
-    private CompletableFuture<Void> dryRun(Context ctx, Client client) {
-        return service.prepareAll(client, bodies.of(ctx), PushRequest::parse)
-                .thenCompose(pushes -> reads.answerFromAll(ctx, (groups, out) -> {
-                    DryRun run = service.dryRunAll(client, groups, pushes);
+    private CompletableFuture<Void> handleDryRun(Context ctx, Client client) {
+        return service.prepareDryRun(client, bodies.bodyOf(ctx), PushRequest::parse)
+                .thenCompose(pushes -> reads.respondUnfiltered(ctx, (view, out) -> {
+                    DryRun dryRun = service.dryRunAll(client, view, pushes);
                     JsonResponse.stream(
-                            ctx, PushReport.tried(run, service.settings().names()), out);
+                            ctx, MultiPushResponse.buildDryRunResult(dryRun, service.settings().nameRules()), out);
                 }));
     }
 
-    private static RequestException notJson() {
+    private static RequestException unsupportedTypeError() {
         return new RequestException(
                 RefusalReason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
     }
 
-    private static boolean isJson(Context ctx) {
+    private static boolean hasJsonContentType(Context ctx) {
         return Requests.header(ctx, Header.CONTENT_TYPE)
                 .split(";", 2)[0]
                 .strip()

@@ -34,31 +34,31 @@ public final class PingHandler implements Handler {
     public void handle(Context ctx) {
         ctx.header(Header.CACHE_CONTROL, "no-store");
         ctx.header("Ping-Body-Limit", Integer.toString(PingHistory.OUTPUT_LENGTH_MAX));
-        Client client = Requests.client(ctx);
-        PingParser.Parsed parsed;
+        Client client = Requests.clientOf(ctx);
+        PingParser.ParsedPing parsed;
         try {
             parsed = PingParser.parse(
                     Requests.path(ctx),
                     PingQuery.parse(Objects.requireNonNullElse(ctx.queryString(), "")),
                     Requests.header(ctx, Header.USER_AGENT),
-                    service.settings().names());
+                    service.settings().nameRules());
         } catch (RequestException malformed) {
-            throw service.refuse(client, malformed);
+            throw service.recordRefusal(client, malformed);
         }
         Ping ping = parsed.ping();
-        ctx.future(() -> service.ping(client, ping, bodies.of(ctx)).thenAccept(result -> {
+        ctx.future(() -> service.ping(client, ping, bodies.bodyOf(ctx)).thenAccept(result -> {
             if (result instanceof PushResult.Refused refused) {
                 throw refused.refusal();
             }
             Optional<Hint> hint = ((PushResult.Accepted) result).hint();
             HintHeader.add(ctx, ping.key(), hint);
-            String warnings = parsed.warning().map(PingHandler::line).orElse("")
-                    + (hint.orElse(null) instanceof Hint.Treatment warning ? line(warning.sentence()) : "");
-            PlainResponse.text(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
+            String warnings = parsed.warning().map(PingHandler::formatWarningLine).orElse("")
+                    + (hint.orElse(null) instanceof Hint.MetricNotice warning ? formatWarningLine(warning.message()) : "");
+            PlainResponse.sendText(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
         }));
     }
 
-    private static String line(String warning) {
+    private static String formatWarningLine(String warning) {
         return "warning: " + warning + "\n";
     }
 }

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 final class PingParser {
     private static final String BASE = "/ping";
     private static final int HOST_LENGTH_MAX = 100;
-    private static final String FORM =
+    private static final String PATH_SYNTAX_ADVICE =
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";
 
     /**
@@ -41,7 +41,7 @@ final class PingParser {
      * Matches status values that are not treated as exit codes: HTTP success and redirect codes, and numbers with four
      * or more digits.
      */
-    private static final Pattern NO_EXIT_STATUS = Pattern.compile("[23]0\\d|\\d{4,}");
+    private static final Pattern NON_EXIT_CODE = Pattern.compile("[23]0\\d|\\d{4,}");
 
     /**
      * Matches a {@code name=value} parameter that may end in a result suffix, such as {@code /fail}, because a client
@@ -49,7 +49,7 @@ final class PingParser {
      * cron expression, the only useful day-of-week step is {@code /7}. A run ID may end in an attempt number, unless it
      * is a UUID.
      */
-    private static final Pattern APPENDED = Pattern.compile(String.join(
+    private static final Pattern PARAMETER_WITH_SUFFIX = Pattern.compile(String.join(
             "|",
             "(?!(m|msg|message)=).*/(fail|start)",
             "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone)=.*/[^/]*",
@@ -62,61 +62,61 @@ final class PingParser {
      * Matches a path segment that is parsed as a label name, but that the user may have meant to precede a result. A
      * segment that ends in a digit, such as {@code db1}, is probably a host name.
      */
-    private static final Pattern BEFORE_A_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
+    private static final Pattern SEGMENT_BEFORE_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
 
-    private static final Pattern PLAIN_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
+    private static final Pattern EXPLICIT_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
 
     /** A parsed ping, with a warning if its effect may not be what the sender intended. */
-    record Parsed(Ping ping, Optional<String> warning) {}
+    record ParsedPing(Ping ping, Optional<String> warning) {}
 
     private final Map<String, List<String>> parameters = new HashMap<>();
     private PingResult result = PingResult.SUCCESS;
-    private Optional<String> doubtfulPart = Optional.empty();
+    private Optional<String> ambiguousInput = Optional.empty();
 
     private PingParser() {}
 
     /** Parses a ping request. Labels are name-value pairs, so an unpaired last path segment is the run result. */
-    static Parsed parse(RequestPath path, Map<String, List<String>> parameters, String userAgent, NameRules names) {
-        List<String> parts =
+    static ParsedPing parse(RequestPath path, Map<String, List<String>> parameters, String userAgent, NameRules nameRules) {
+        List<String> segments =
                 List.of(path.decoded().replaceFirst("/$", "").substring(1).split("/", -1));
-        if (parts.size() < 3) {
+        if (segments.size() < 3) {
             throw new RequestException(RefusalReason.MALFORMED, "job name is required\na path is /ping/job/JOB");
         }
-        GroupingKey job = key(parts.subList(0, 3), names);
+        GroupingKey jobKey = parseGroupingKey(segments.subList(0, 3), nameRules);
         try {
             PingParser parser = new PingParser();
-            int last = parts.size() - 1;
-            if (parts.size() % 2 == 0) {
-                parser.readSuffix(parts.get(last), parameters);
-                return parser.parsed(key(parts.subList(0, last), names));
+            int last = segments.size() - 1;
+            if (segments.size() % 2 == 0) {
+                parser.readResultSuffix(segments.get(last), parameters);
+                return parser.buildPing(parseGroupingKey(segments.subList(0, last), nameRules));
             }
-            if (parts.size() > 3) {
-                parser.checkLastLabel(parts.get(last - 1), parts.get(last), userAgent);
+            if (segments.size() > 3) {
+                parser.checkLastLabel(segments.get(last - 1), segments.get(last), userAgent);
             }
             parameters.forEach((name, values) -> values.forEach(value -> parser.readParameter(name, value)));
-            return parser.parsed(key(parts, names));
+            return parser.buildPing(parseGroupingKey(segments, nameRules));
         } catch (RequestException e) {
-            throw e.about(job);
+            throw e.withGroup(jobKey);
         }
     }
 
     /**
      * Returns the run result that a parameter or label reports, or empty if it reports none.
      *
-     * @param noExitStatus matches the numbers to ignore in a status value, which is not necessarily a process exit code
+     * @param ignoredNumbers matches the numbers to ignore in a status value, which is not necessarily a process exit code
      */
-    private static Optional<PingResult> stated(String name, String written, Pattern noExitStatus) {
-        String value = written.strip(); // a script with CRLF line endings appends a carriage return
+    private static Optional<PingResult> parseReportedResult(String name, String rawValue, Pattern ignoredNumbers) {
+        String value = rawValue.strip(); // a script with CRLF line endings appends a carriage return
         return switch (name.toLowerCase(Locale.ROOT)) {
             // Other signal names, such as ILL and IO, are also common abbreviations.
             case "state", "result" ->
                 value.matches("KILL|TERM|SEGV|ABRT|SIG.*")
-                        ? PingResult.ofWordOrExitCode(value)
-                        : PingResult.ofWord(value);
-            case "exit_code", "exit", "rc" -> PingResult.ofWordOrExitCode(value);
+                        ? PingResult.parseStatusOrExitCode(value)
+                        : PingResult.parseStatusWord(value);
+            case "exit_code", "exit", "rc" -> PingResult.parseStatusOrExitCode(value);
             case "status", "status_code", "s" ->
-                noExitStatus.matcher(value).matches() ? Optional.empty() : PingResult.ofWordOrExitCode(value);
+                ignoredNumbers.matcher(value).matches() ? Optional.empty() : PingResult.parseStatusOrExitCode(value);
             default -> Optional.empty();
         };
     }
@@ -125,14 +125,14 @@ final class PingParser {
      * Reads the run result from the last path segment. A query parameter can override it only with an unambiguous
      * failure.
      */
-    private void readSuffix(String suffix, Map<String, List<String>> all) {
-        result = PingResult.ofLastSegment(suffix.strip())
-                .orElseThrow(() -> malformed(
-                        "the path ends in " + quoted(suffix) + ", which is neither start, fail, log nor an exit code"));
-        parameters.putAll(all);
-        all.forEach((name, values) -> values.forEach(value -> stated(name, value, PingResult.NUMBER)
+    private void readResultSuffix(String suffix, Map<String, List<String>> queryParameters) {
+        result = PingResult.parseLastSegment(suffix.strip())
+                .orElseThrow(() -> malformedPathError(
+                        "the path ends in " + truncateAndQuote(suffix) + ", which is neither start, fail, log nor an exit code"));
+        parameters.putAll(queryParameters);
+        queryParameters.forEach((name, values) -> values.forEach(value -> parseReportedResult(name, value, PingResult.NUMBER)
                 .filter(PingResult::isFailure)
-                .ifPresent(this::add)));
+                .ifPresent(this::mergeResult)));
     }
 
     /**
@@ -141,48 +141,48 @@ final class PingParser {
      */
     private void checkLastLabel(String name, String value, String userAgent) {
         // runitor always ends its path with the exit code.
-        boolean isOfRunitor = userAgent.startsWith("runitor")
+        boolean isRunitorExitCode = userAgent.startsWith("runitor")
                 && PingResult.NUMBER.matcher(value).matches();
         boolean looksFailed =
-                PingResult.ofSuffix(value).filter(PingResult::isFailure).isPresent()
-                        && (isOfRunitor || BEFORE_A_RESULT.matcher(name).matches() || value.startsWith("fail"));
+                PingResult.parsePathSuffix(value).filter(PingResult::isFailure).isPresent()
+                        && (isRunitorExitCode || SEGMENT_BEFORE_RESULT.matcher(name).matches() || value.startsWith("fail"));
         String label = name + "=" + value;
-        boolean isPlain = isOfRunitor
-                || PLAIN_FAILURE.matcher(label).matches()
-                || stated(name, value, PingResult.NUMBER).isPresent();
-        if (looksFailed && isPlain) {
-            throw malformed(
-                    "the path ends in the label " + quoted(label)
+        boolean isUnambiguous = isRunitorExitCode
+                || EXPLICIT_FAILURE.matcher(label).matches()
+                || parseReportedResult(name, value, PingResult.NUMBER).isPresent();
+        if (looksFailed && isUnambiguous) {
+            throw malformedPathError(
+                    "the path ends in the label " + truncateAndQuote(label)
                             + ", which would report a success. Write /ping/job/JOB/instance/HOST/fail, and do not pass a key to runitor; if the label is intended, append /0");
         }
-        if (looksFailed || isOfRunitor || MISPLACED_SUFFIX.matcher(label).matches()) {
-            doubtfulPart = Optional.of("the label " + quoted(label));
+        if (looksFailed || isRunitorExitCode || MISPLACED_SUFFIX.matcher(label).matches()) {
+            ambiguousInput = Optional.of("the label " + truncateAndQuote(label));
         }
     }
 
     private void readParameter(String name, String value) {
         int slash = value.lastIndexOf('/');
-        Optional<PingResult> appended =
-                slash >= 0 && APPENDED.matcher(name + "=" + value).matches()
-                        ? PingResult.ofToolSuffix(value.substring(slash + 1).strip())
+        Optional<PingResult> suffixResult =
+                slash >= 0 && PARAMETER_WITH_SUFFIX.matcher(name + "=" + value).matches()
+                        ? PingResult.parseHealthchecksSuffix(value.substring(slash + 1).strip())
                         : Optional.empty();
-        appended.ifPresent(this::add);
+        suffixResult.ifPresent(this::mergeResult);
         parameters
-                .computeIfAbsent(name, any -> new ArrayList<>())
-                .add(appended.isPresent() ? value.substring(0, slash) : value);
+                .computeIfAbsent(name, unused -> new ArrayList<>())
+                .add(suffixResult.isPresent() ? value.substring(0, slash) : value);
 
-        Optional<PingResult> stated = stated(name, value, NO_EXIT_STATUS);
-        stated.ifPresent(this::add);
-        if (stated.isEmpty() && RESULT_NAME.matcher(name).matches()) {
-            doubtfulPart = Optional.of("the parameter " + quoted(name + "=" + value));
+        Optional<PingResult> reportedResult = parseReportedResult(name, value, NON_EXIT_CODE);
+        reportedResult.ifPresent(this::mergeResult);
+        if (reportedResult.isEmpty() && RESULT_NAME.matcher(name).matches()) {
+            ambiguousInput = Optional.of("the parameter " + truncateAndQuote(name + "=" + value));
         }
     }
 
-    private void add(PingResult stated) {
-        result = result.combinedWith(stated);
+    private void mergeResult(PingResult reportedResult) {
+        result = result.merge(reportedResult);
     }
 
-    private Parsed parsed(GroupingKey key) {
+    private ParsedPing buildPing(GroupingKey key) {
         JobSettings settings = JobSettings.NONE;
         String error = "";
         try {
@@ -190,37 +190,37 @@ final class PingParser {
         } catch (IllegalArgumentException e) {
             error = ControlCharacters.escape(String.valueOf(e.getMessage()));
         }
-        String runId = first("rid");
+        String runId = firstParameterValue("rid");
         String host =
-                Utf16.cut(ControlCharacters.escape(first("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
-        Optional<String> unknownLabels = settings.runLabels()
-                .filter(names -> !names.isEmpty()
+                Utf16.truncate(ControlCharacters.escape(firstParameterValue("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
+        Optional<String> runLabelsWarning = settings.runLabels()
+                .filter(runLabels -> !runLabels.isEmpty()
                         && key.labels().size() > 1
-                        && names.stream()
-                                .noneMatch(name -> key.has(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
-                .map(names -> "run_labels names no label of this ping; check its spelling");
-        return new Parsed(
-                new Ping(key, result.signal(), result.exitCode(), runId, host, first("msg"), settings, error),
-                doubtfulPart
-                        .filter(any -> result.equals(PingResult.SUCCESS))
-                        .map(part -> "this ping counts as a success, because " + part
+                        && runLabels.stream()
+                                .noneMatch(name -> key.hasLabel(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
+                .map(runLabels -> "run_labels names no label of this ping; check its spelling");
+        return new ParsedPing(
+                new Ping(key, result.signal(), result.exitCode(), runId, host, firstParameterValue("msg"), settings, error),
+                ambiguousInput
+                        .filter(unused -> result.equals(PingResult.SUCCESS))
+                        .map(input -> "this ping counts as a success, because " + input
                                 + " is not read as a result; append /0, /fail, /start or the exit code to the path")
-                        .or(() -> unknownLabels));
+                        .or(() -> runLabelsWarning));
     }
 
-    private String first(String name) {
+    private String firstParameterValue(String name) {
         return parameters.getOrDefault(name, List.of("")).get(0);
     }
 
-    private static GroupingKey key(List<String> parts, NameRules names) {
-        return GroupingKeyPath.parse(new RequestPath("/" + String.join("/", parts)), BASE, names);
+    private static GroupingKey parseGroupingKey(List<String> segments, NameRules nameRules) {
+        return GroupingKeyPath.parse(new RequestPath("/" + String.join("/", segments)), BASE, nameRules);
     }
 
-    private static String quoted(String text) {
-        return GoQuote.quote(Utf16.cut(text, 100));
+    private static String truncateAndQuote(String text) {
+        return GoQuote.quote(Utf16.truncate(text, 100));
     }
 
-    private static RequestException malformed(String reason) {
-        return new RequestException(RefusalReason.MALFORMED, reason + "\n" + FORM);
+    private static RequestException malformedPathError(String reason) {
+        return new RequestException(RefusalReason.MALFORMED, reason + "\n" + PATH_SYNTAX_ADVICE);
     }
 }

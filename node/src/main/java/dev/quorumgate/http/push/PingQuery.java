@@ -17,13 +17,13 @@ final class PingQuery {
      * Matches parameters whose values never contain a query string. A run ID that starts with {@code http} is excluded,
      * because it may be a build URL.
      */
-    private static final Pattern SETTING = Pattern.compile(
+    private static final Pattern QUERY_FREE_PARAMETER = Pattern.compile(
             "(create|grace|max_duration|expected_every|fail_after|run_labels|timezone|schedule|host|ping)=|rid=(?!http)");
 
-    private static final Pattern ANY_QUERY = Pattern.compile("\\?(?=\\w++=)");
+    private static final Pattern QUERY_START = Pattern.compile("\\?(?=\\w++=)");
 
     /** Matches the question mark of the queries that borgmatic appends for Healthchecks and Uptime Kuma. */
-    private static final Pattern KNOWN_QUERY = Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
+    private static final Pattern BORGMATIC_QUERY_START = Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
 
     private PingQuery() {}
 
@@ -33,10 +33,10 @@ final class PingQuery {
      * @param query the undecoded query string, so that {@code %3F} remains a literal question mark
      */
     static Map<String, List<String>> parse(String query) {
-        return QueryString.parameters(
-                Stream.of(KNOWN_QUERY.matcher(query).replaceFirst("&").split("&", -1))
-                        .map(parameter -> SETTING.matcher(parameter).lookingAt()
-                                ? ANY_QUERY.matcher(parameter).replaceFirst("&")
+        return QueryString.parse(
+                Stream.of(BORGMATIC_QUERY_START.matcher(query).replaceFirst("&").split("&", -1))
+                        .map(parameter -> QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
+                                ? QUERY_START.matcher(parameter).replaceFirst("&")
                                 : parameter)
                         .collect(Collectors.joining("&")));
     }

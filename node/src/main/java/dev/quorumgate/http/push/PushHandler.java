@@ -26,7 +26,7 @@ import org.eclipse.jetty.server.Request;
  */
 public final class PushHandler {
     /** The label that results when an OpenTelemetry SDK appends {@code /v1/metrics} to a push URL. */
-    private static final Label OF_OTLP = new Label("v1", "metrics");
+    private static final Label OTLP_SUFFIX_LABEL = new Label("v1", "metrics");
 
     private final PushService service;
     private final RequestBodies bodies;
@@ -49,28 +49,28 @@ public final class PushHandler {
     }
 
     private void handle(Context ctx, Command.Scope scope) {
-        long begun = System.nanoTime();
-        ctx.future(() -> push(ctx, scope)
-                .thenAccept(result -> answer(ctx, result))
-                .whenComplete((done, failure) -> measure(ctx, begun)));
+        long startNanos = System.nanoTime();
+        ctx.future(() -> submitPush(ctx, scope)
+                .thenAccept(result -> respond(ctx, result))
+                .whenComplete((unused, failure) -> recordPushMetrics(ctx, startNanos)));
     }
 
-    private CompletableFuture<PushResult> push(Context ctx, Command.Scope scope) {
-        Client client = Requests.client(ctx);
+    private CompletableFuture<PushResult> submitPush(Context ctx, Command.Scope scope) {
+        Client client = Requests.clientOf(ctx);
         try {
             return service.push(
-                    client, new Push(key(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)), bodies.of(ctx));
+                    client, new Push(parseGroupingKey(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)), bodies.bodyOf(ctx));
         } catch (RequestException malformed) {
-            return CompletableFuture.failedFuture(service.refuse(client, malformed));
+            return CompletableFuture.failedFuture(service.recordRefusal(client, malformed));
         }
     }
 
-    private GroupingKey key(Context ctx) {
+    private GroupingKey parseGroupingKey(Context ctx) {
         GroupingKey key = GroupingKeyPath.parse(
                 Requests.path(ctx),
                 GroupingKeyPath.PUSH_BASE,
-                service.settings().names());
-        if (key.labels().contains(OF_OTLP) && OtlpResponse.encodingOf(ctx).isPresent()) {
+                service.settings().nameRules());
+        if (key.labels().contains(OTLP_SUFFIX_LABEL) && OtlpResponse.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
                     "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");
@@ -78,28 +78,28 @@ public final class PushHandler {
         return key;
     }
 
-    private void answer(Context ctx, PushResult result) {
-        boolean isChecked = service.settings().rules().checked();
+    private void respond(Context ctx, PushResult result) {
+        boolean isConsistencyChecked = service.settings().rules().checked();
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
         } else if (result instanceof PushResult.Refused refused) {
             // With the consistency check disabled, the Pushgateway returns 202 for an inconsistent push. Other
             // rejections do not exist in the Pushgateway, and must not go unnoticed.
-            if (isChecked || refused.reason() != RefusalReason.INCONSISTENT) {
+            if (isConsistencyChecked || refused.reason() != RefusalReason.INCONSISTENT) {
                 throw refused.refusal();
             }
         }
-        PlainResponse.empty(ctx, isChecked ? 200 : 202);
+        PlainResponse.sendEmpty(ctx, isConsistencyChecked ? 200 : 202);
     }
 
     /** Records the size and duration of a push regardless of its outcome, as the Pushgateway does. */
-    private void measure(Context ctx, long begunNanos) {
-        metrics.observePush(Requests.method(ctx), System.nanoTime() - begunNanos, size(ctx));
+    private void recordPushMetrics(Context ctx, long startNanos) {
+        metrics.observePush(Requests.method(ctx), System.nanoTime() - startNanos, estimateRequestSize(ctx));
     }
 
     /** Estimates the size in bytes of the request line, the headers and the declared body. */
-    private static long size(Context ctx) {
-        Request request = Requests.sent(ctx);
+    private static long estimateRequestSize(Context ctx) {
+        Request request = Requests.originalRequest(ctx);
         long bytes = Requests.method(ctx).length()
                 + (long) Requests.rawPath(ctx).length()
                 + request.getConnectionMetaData().getProtocol().length()

@@ -22,21 +22,21 @@ public final class ApiV1Routes {
         this.node = node;
     }
 
-    public void status(Context ctx) {
+    public void serveStatus(Context ctx) {
         allowAllOrigins(ctx);
         JsonResponse.send(
-                ctx, StatusV1.of(node.build(), node.flagsOfTheOriginal(), node.startedAt(), ZoneId.systemDefault()));
+                ctx, StatusV1.of(node.pushgatewayBuildInfo(), node.pushgatewayFlags(), node.startedAt(), ZoneId.systemDefault()));
     }
 
-    public void metrics(Context ctx) {
+    public void serveMetrics(Context ctx) {
         allowAllOrigins(ctx);
-        ctx.future(() -> reads.answer(
-                ctx, (groups, out) -> JsonResponse.stream(ctx, MetricsV1.of(groups, ZoneId.systemDefault()), out)));
+        ctx.future(() -> reads.respond(
+                ctx, (view, out) -> JsonResponse.stream(ctx, MetricsV1.of(view, ZoneId.systemDefault()), out)));
     }
 
-    public void options(Context ctx) {
+    public void handlePreflight(Context ctx) {
         allowAllOrigins(ctx);
-        PlainResponse.empty(ctx, 200);
+        PlainResponse.sendEmpty(ctx, 200);
     }
 
     private static void allowAllOrigins(Context ctx) {

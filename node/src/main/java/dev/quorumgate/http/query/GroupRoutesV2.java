@@ -42,49 +42,49 @@ public final class GroupRoutesV2 {
 
     private final LinearizableReads reads;
     private final DeletionService deletions;
-    private final NameRules names;
+    private final NameRules nameRules;
 
-    public GroupRoutesV2(LinearizableReads reads, DeletionService deletions, NameRules names) {
+    public GroupRoutesV2(LinearizableReads reads, DeletionService deletions, NameRules nameRules) {
         this.reads = reads;
         this.deletions = deletions;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
-    public void list(Context ctx) throws InvalidParameterException {
-        GroupQuery query = GroupQuery.of(QueryParameters.of(ctx, GroupQuery.parameters()));
-        ctx.future(() -> reads.answer(ctx, (groups, out) -> JsonResponse.stream(ctx, list(groups, query), out)));
+    public void listGroups(Context ctx) throws InvalidParameterException {
+        GroupQuery query = GroupQuery.of(QueryParameters.of(ctx, GroupQuery.parameterNames()));
+        ctx.future(() -> reads.respond(ctx, (view, out) -> JsonResponse.stream(ctx, buildGroupList(view, query), out)));
     }
 
-    private JsonDocument list(StateView groups, GroupQuery query) {
+    private JsonDocument buildGroupList(StateView view, GroupQuery query) {
         try {
-            return GroupsV2.list(groups, query, names);
+            return GroupsV2.buildGroupList(view, query, nameRules);
         } catch (SelectorTooExpensiveException e) {
-            throw RequestException.invalid(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
+            throw RequestException.invalidParameter(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
-    public void one(Context ctx) throws InvalidParameterException {
-        boolean values = QueryParameters.of(ctx, "metrics").isOn("metrics");
-        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
-        ctx.future(() -> reads.answer(ctx, (groups, out) -> {
-            AccessControl.refuse(Requests.permissions(ctx, groups).denial(Permission.SCRAPE, key));
-            Optional<Group> group = key.readings().stream()
-                    .flatMap(reading -> GroupsV2.find(groups, reading).stream())
+    public void serveGroup(Context ctx) throws InvalidParameterException {
+        boolean includeValues = QueryParameters.of(ctx, "metrics").booleanValue("metrics");
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
+        ctx.future(() -> reads.respond(ctx, (view, out) -> {
+            AccessControl.rejectIfDenied(Requests.permissions(ctx, view).checkForGroup(Permission.SCRAPE, key));
+            Optional<Group> group = key.lookupCandidates().stream()
+                    .flatMap(candidateKey -> GroupsV2.findGroup(view, candidateKey).stream())
                     .findFirst();
             if (group.isEmpty()) {
-                throw RequestException.noGroup(key);
+                throw RequestException.groupNotFound(key);
             }
-            JsonResponse.stream(ctx, GroupsV2.one(groups, group.get(), values, names), out);
+            JsonResponse.stream(ctx, GroupsV2.buildGroupDetails(view, group.get(), includeValues, nameRules), out);
         }));
     }
 
-    public void deleteOne(Context ctx) throws InvalidParameterException {
+    public void deleteGroup(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
-        ctx.future(() -> deletions.deleteGroup(Requests.client(ctx), key).thenAccept(deleted -> answer(ctx, deleted)));
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
+        ctx.future(() -> deletions.deleteGroup(Requests.clientOf(ctx), key).thenAccept(outcome -> sendDeletionResult(ctx, outcome)));
     }
 
-    public void deleteMatching(Context ctx) throws InvalidParameterException {
+    public void deleteMatchingGroups(Context ctx) throws InvalidParameterException {
         Parameters parameters = QueryParameters.of(
                 ctx,
                 SelectorParser.PARAMETER,
@@ -93,26 +93,26 @@ public final class GroupRoutesV2 {
                 GroupDeletion.EXPECTED_COUNT,
                 GroupDeletion.ALL);
         GroupDeletion request = new GroupDeletion(
-                search(parameters),
-                parameters.number(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE),
-                parameters.isOn(GroupDeletion.ALL));
-        boolean isDryRun = parameters.isOn(DRY_RUN);
-        Client client = Requests.client(ctx);
-        deletions.check(client, request, isDryRun);
+                parseSearchQuery(parameters),
+                parameters.longValue(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE),
+                parameters.booleanValue(GroupDeletion.ALL));
+        boolean isDryRun = parameters.booleanValue(DRY_RUN);
+        Client client = Requests.clientOf(ctx);
+        deletions.validateRequest(client, request, isDryRun);
         if (isDryRun) {
-            ctx.future(() -> reads.answerFromAll(ctx, (view, out) -> {
-                DeletionService.Preview preview = deletions.previewGroups(client, view, request);
-                JsonResponse.stream(ctx, GroupsV2.wouldDelete(view, preview.groups(), preview.isPartial(), names), out);
+            ctx.future(() -> reads.respondUnfiltered(ctx, (view, out) -> {
+                DeletionService.Preview preview = deletions.previewGroupDeletion(client, view, request);
+                JsonResponse.stream(ctx, GroupsV2.buildDeletionPreview(view, preview.groups(), preview.isPartial(), nameRules), out);
             }));
         } else {
-            ctx.future(() -> reads.change(ctx, view -> deletions.deleteGroups(client, view, request))
-                    .thenAccept(deleted -> answer(ctx, deleted)));
+            ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.deleteGroups(client, view, request))
+                    .thenAccept(outcome -> sendDeletionResult(ctx, outcome)));
         }
     }
 
-    private static SearchQuery search(Parameters parameters) throws InvalidParameterException {
+    private static SearchQuery parseSearchQuery(Parameters parameters) throws InvalidParameterException {
         SearchQuery matchers =
-                new SearchQuery(SelectorParser.selector(parameters.all(SelectorParser.PARAMETER)), List.of());
+                new SearchQuery(SelectorParser.parseGroupSelector(parameters.allValues(SelectorParser.PARAMETER)), List.of());
         SearchQuery search = SearchQuery.of(parameters);
         if (!matchers.isEmpty() && !search.isEmpty()) {
             throw new InvalidParameterException(SearchQuery.PARAMETER, "use match or search, not both");
@@ -120,7 +120,7 @@ public final class GroupRoutesV2 {
         return search.isEmpty() ? matchers : search;
     }
 
-    private static void answer(Context ctx, Outcome.Accepted deleted) {
-        JsonResponse.send(ctx, GroupsV2.deleted(deleted.deletedGroups(), Hint.NotRestorable.in(deleted)));
+    private static void sendDeletionResult(Context ctx, Outcome.Accepted outcome) {
+        JsonResponse.send(ctx, GroupsV2.buildDeletionResult(outcome.deletedGroups(), Hint.NotRestorable.countIn(outcome)));
     }
 }

@@ -27,28 +27,28 @@ import java.util.function.Supplier;
 /** Handles the {@code /api/v2} routes that list jobs, retire jobs, and list refused pushes. */
 public final class JobRoutesV2 {
     private final LinearizableReads reads;
-    private final Supplier<CompletableFuture<ClusterView>> survey;
+    private final Supplier<CompletableFuture<ClusterView>> memberReports;
     private final DeletionService deletions;
     private final StateReader reader;
 
     public JobRoutesV2(
             LinearizableReads reads,
-            Supplier<CompletableFuture<ClusterView>> survey,
+            Supplier<CompletableFuture<ClusterView>> memberReports,
             DeletionService deletions,
             StateReader reader) {
         this.reads = reads;
-        this.survey = survey;
+        this.memberReports = memberReports;
         this.deletions = deletions;
         this.reader = reader;
     }
 
-    public void jobs(Context ctx) throws InvalidParameterException {
-        JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameters()));
-        ctx.future(() -> survey.get()
-                .thenCompose(members -> reads.answer(ctx, (groups, out) -> {
-                    JobEvaluator judge = new JobEvaluator(groups, Requests.permissions(ctx, groups), Instant.now());
-                    JobList jobs = query.jobs(judge);
-                    JsonResponse.stream(ctx, JobsV2.jobs(groups, members, query, judge, jobs), out);
+    public void listJobs(Context ctx) throws InvalidParameterException {
+        JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameterNames()));
+        ctx.future(() -> memberReports.get()
+                .thenCompose(members -> reads.respond(ctx, (view, out) -> {
+                    JobEvaluator evaluator = new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now());
+                    JobList jobs = query.findJobs(evaluator);
+                    JsonResponse.stream(ctx, JobsV2.buildJobList(view, members, query, evaluator, jobs), out);
                 })));
     }
 
@@ -56,18 +56,18 @@ public final class JobRoutesV2 {
         Parameters parameters =
                 QueryParameters.of(ctx, Retirement.JOB, Retirement.CHECK, "dry_run", GroupDeletion.EXPECTED_COUNT);
         Retirement request = new Retirement(
-                parameters.one(Retirement.JOB).orElse(""),
-                parameters.one(Retirement.CHECK),
-                parameters.number(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE));
-        Client client = Requests.client(ctx);
-        if (parameters.isOn("dry_run")) {
-            ctx.future(() -> reads.answerFromAll(
+                parameters.singleValue(Retirement.JOB).orElse(""),
+                parameters.singleValue(Retirement.CHECK),
+                parameters.longValue(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE));
+        Client client = Requests.clientOf(ctx);
+        if (parameters.booleanValue("dry_run")) {
+            ctx.future(() -> reads.respondUnfiltered(
                     ctx,
                     (view, out) -> JsonResponse.stream(
-                            ctx, JobsV2.wouldRetire(view, deletions.previewRetirement(client, view, request)), out)));
+                            ctx, JobsV2.buildRetirementPreview(view, deletions.previewRetirement(client, view, request)), out)));
         } else {
-            ctx.future(() -> reads.change(ctx, view -> deletions.retire(client, view, request, reader::linearizable))
-                    .thenAccept(done -> JsonResponse.send(ctx, JobsV2.retired(done))));
+            ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.retire(client, view, request, reader::readLinearizable))
+                    .thenAccept(result -> JsonResponse.send(ctx, JobsV2.buildRetirementResult(result))));
         }
     }
 
@@ -75,14 +75,14 @@ public final class JobRoutesV2 {
      * Lists the refused pushes that the members report. Works without a quorum, because many pushes are rejected during
      * a loss of quorum.
      */
-    public void refusedPushes(Context ctx) throws InvalidParameterException {
-        String job = QueryParameters.of(ctx, "job").one("job").orElse("");
-        Permissions client = reads.permissions(ctx);
-        AccessControl.refuse(client.denialForAny(Permission.SCRAPE));
-        ctx.future(() -> survey.get()
+    public void listRefusedPushes(Context ctx) throws InvalidParameterException {
+        String job = QueryParameters.of(ctx, "job").singleValue("job").orElse("");
+        Permissions permissions = reads.permissions(ctx);
+        AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
+        ctx.future(() -> memberReports.get()
                 .thenAcceptAsync(
                         members -> JsonResponse.send(
-                                ctx, JobsV2.refusedPushes(AccessControl.permitted(client, members), job)),
-                        Requests.pool(ctx)));
+                                ctx, JobsV2.buildRefusedPushList(AccessControl.filterByPermission(permissions, members), job)),
+                        Requests.threadPool(ctx)));
     }
 }

@@ -40,19 +40,19 @@ public final class NodeRoutesV2 {
         this.reader = reader;
     }
 
-    public void cluster(Context ctx) throws InvalidParameterException {
+    public void serveClusterStatus(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        Optional<RaftStatus> known = status.get();
+        Optional<RaftStatus> raftStatus = status.get();
         // Unlike /-/ready, this route contacts no other node, so it always responds.
-        Optional<String> unready = readiness
-                .unreadyBecause()
-                .or(() -> known.filter(it -> it.leader().isEmpty()).map(it -> "this node has no known leader"));
-        JsonResponse.send(ctx, NodeV2.cluster(nodeName, initialMembers, known, unready, readiness.unhealthyBecause()));
+        Optional<String> unreadyReason = readiness
+                .notReadyReason()
+                .or(() -> raftStatus.filter(current -> current.leader().isEmpty()).map(current -> "this node has no known leader"));
+        JsonResponse.send(ctx, NodeV2.buildClusterStatus(nodeName, initialMembers, raftStatus, unreadyReason, readiness.unhealthyReason()));
     }
 
-    public void status(Context ctx) throws InvalidParameterException {
+    public void serveNodeStatus(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
         JsonResponse.send(
-                ctx, NodeV2.status(info.build(), info.flags(), info.startedAt(), Instant.now(), reader.latest()));
+                ctx, NodeV2.buildNodeStatus(info.pushgatewayBuildInfo(), info.flags(), info.startedAt(), Instant.now(), reader.latestView()));
     }
 }

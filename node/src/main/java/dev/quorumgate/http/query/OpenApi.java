@@ -14,23 +14,23 @@ import java.nio.charset.StandardCharsets;
 /** Serves the OpenAPI description of {@code /api/v2}, with the server URL set to the API's path on this node. */
 public final class OpenApi implements Handler {
     private static final String RESOURCE = "/openapi.json";
-    private static final String SERVER_OF_FILE = "\"url\": \"/api/v2\"";
+    private static final String DEFAULT_SERVER_URL = "\"url\": \"/api/v2\"";
 
     private final byte[] description;
 
     /**
      * Loads the OpenAPI description from the classpath.
      *
-     * @param base the API's base path on this node
+     * @param basePath the API's base path on this node
      */
-    public OpenApi(String base) {
+    public OpenApi(String basePath) {
         try (InputStream in = OpenApi.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException(RESOURCE + " is missing from the JAR file");
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             description =
-                    text.replace(SERVER_OF_FILE, "\"url\": \"" + base + "\"").getBytes(StandardCharsets.UTF_8);
+                    text.replace(DEFAULT_SERVER_URL, "\"url\": \"" + basePath + "\"").getBytes(StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + RESOURCE, e);
         }
@@ -39,6 +39,6 @@ public final class OpenApi implements Handler {
     @Override
     public void handle(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
-        PlainResponse.bytes(ctx, 200, JsonResponse.JSON, description);
+        PlainResponse.sendBytes(ctx, 200, JsonResponse.JSON, description);
     }
 }

@@ -29,29 +29,29 @@ public final class SeriesRoutesV2 {
 
     private final LinearizableReads reads;
     private final DeletionService deletions;
-    private final NameRules names;
+    private final NameRules nameRules;
 
-    public SeriesRoutesV2(LinearizableReads reads, DeletionService deletions, NameRules names) {
+    public SeriesRoutesV2(LinearizableReads reads, DeletionService deletions, NameRules nameRules) {
         this.reads = reads;
         this.deletions = deletions;
-        this.names = names;
+        this.nameRules = nameRules;
     }
 
-    public void delete(Context ctx) throws InvalidParameterException {
+    public void deleteSeries(Context ctx) throws InvalidParameterException {
         Parameters parameters = QueryParameters.of(ctx, SelectorParser.PARAMETER, EXACT, DRY_RUN, EXPECTED_COUNT);
-        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, names);
-        String selector = parameters.one(SelectorParser.PARAMETER).orElse("");
-        SeriesQuery query = SeriesQuery.of(key, selector, parameters.isOn(EXACT));
-        OptionalLong expected = parameters.number(EXPECTED_COUNT, 0, Long.MAX_VALUE);
-        Client client = Requests.client(ctx);
-        if (parameters.isOn(DRY_RUN)) {
-            ctx.future(() -> reads.answerFromAll(ctx, (view, out) -> {
-                SeriesQuery.Found found = deletions.previewSeries(client, view, query, expected);
-                JsonResponse.stream(ctx, SeriesV2.wouldDelete(found), out);
+        GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
+        String selector = parameters.singleValue(SelectorParser.PARAMETER).orElse("");
+        SeriesQuery query = SeriesQuery.of(key, selector, parameters.booleanValue(EXACT));
+        OptionalLong expectedCount = parameters.longValue(EXPECTED_COUNT, 0, Long.MAX_VALUE);
+        Client client = Requests.clientOf(ctx);
+        if (parameters.booleanValue(DRY_RUN)) {
+            ctx.future(() -> reads.respondUnfiltered(ctx, (view, out) -> {
+                SeriesQuery.Result matches = deletions.previewSeriesDeletion(client, view, query, expectedCount);
+                JsonResponse.stream(ctx, SeriesV2.buildDeletionPreview(matches), out);
             }));
         } else {
-            ctx.future(() -> reads.change(ctx, view -> deletions.deleteSeries(client, view, query, expected))
-                    .thenAccept(deleted -> JsonResponse.send(ctx, SeriesV2.deleted(deleted))));
+            ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.deleteSeries(client, view, query, expectedCount))
+                    .thenAccept(outcome -> JsonResponse.send(ctx, SeriesV2.buildDeletionResult(outcome))));
         }
     }
 }

@@ -25,24 +25,24 @@ public final class TrashRoutesV2 {
         this.deletions = deletions;
     }
 
-    public void list(Context ctx) throws InvalidParameterException {
+    public void listDeletions(Context ctx) throws InvalidParameterException {
         TrashQuery query =
                 TrashQuery.of(QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
-        ctx.future(() -> reads.answer(
+        ctx.future(() -> reads.respond(
                 ctx,
-                (groups, out) ->
-                        JsonResponse.stream(ctx, TrashV2.list(DeletionService.findInTrash(groups, query)), out)));
+                (view, out) ->
+                        JsonResponse.stream(ctx, TrashV2.buildDeletionList(DeletionService.findInTrash(view, query)), out)));
     }
 
     public void restore(Context ctx) throws InvalidParameterException {
         Parameters parameters =
                 QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE, ALL);
         TrashQuery query = TrashQuery.of(parameters);
-        if (!parameters.isOn(ALL) && query.selectsAll()) {
+        if (!parameters.booleanValue(ALL) && query.selectsAll()) {
             throw new InvalidParameterException(
                     ALL, "select groups with search, deletion or max_age_seconds, or set all=true");
         }
-        ctx.future(() -> reads.change(ctx, view -> deletions.restore(Requests.client(ctx), view, query))
-                .thenAccept(restored -> JsonResponse.send(ctx, TrashV2.restored(restored))));
+        ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.restore(Requests.clientOf(ctx), view, query))
+                .thenAccept(result -> JsonResponse.send(ctx, TrashV2.buildRestoreResult(result))));
     }
 }

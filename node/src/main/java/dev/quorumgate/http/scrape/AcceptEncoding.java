@@ -11,13 +11,13 @@ import java.util.Locale;
  * <p>The Pushgateway offers only gzip.
  */
 public final class AcceptEncoding {
-    private double gzip;
-    private double zstd;
-    private double identity;
+    private double gzipQuality;
+    private double zstdQuality;
+    private double identityQuality;
 
     private AcceptEncoding(String header) {
         for (String clause : header.split(",", -1)) {
-            read(clause);
+            parseClause(clause);
         }
     }
 
@@ -26,35 +26,35 @@ public final class AcceptEncoding {
      *
      * @param header the {@code Accept-Encoding} value, or an empty string if the header is absent
      */
-    public static Compression preferred(String header) {
-        return new AcceptEncoding(header).preferred();
+    public static Compression negotiate(String header) {
+        return new AcceptEncoding(header).selectCompression();
     }
 
-    private void read(String clause) {
+    private void parseClause(String clause) {
         String[] parts = clause.split(";", -1);
         double quality = 1;
         for (String parameter : parts) {
             String stripped = parameter.strip();
             if (stripped.startsWith("q=")) {
-                quality = qualityOf(stripped.substring(2));
+                quality = parseQuality(stripped.substring(2));
             }
         }
         switch (parts[0].strip().toLowerCase(Locale.ROOT)) {
-            case "gzip" -> gzip = quality;
-            case "zstd" -> zstd = quality;
-            case "identity" -> identity = quality;
+            case "gzip" -> gzipQuality = quality;
+            case "zstd" -> zstdQuality = quality;
+            case "identity" -> identityQuality = quality;
             default -> {}
         }
     }
 
-    private Compression preferred() {
-        if (zstd > gzip && zstd > identity && Compression.ZSTD.isAvailable()) {
+    private Compression selectCompression() {
+        if (zstdQuality > gzipQuality && zstdQuality > identityQuality && Compression.ZSTD.isAvailable()) {
             return Compression.ZSTD;
         }
-        return gzip > 0 && gzip > identity ? Compression.GZIP : Compression.IDENTITY;
+        return gzipQuality > 0 && gzipQuality > identityQuality ? Compression.GZIP : Compression.IDENTITY;
     }
 
-    private static double qualityOf(String text) {
+    private static double parseQuality(String text) {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException e) {

@@ -34,22 +34,22 @@ public final class ScrapeCacheWarmer implements Closeable {
 
     /** Starts rendering the state view in the background, unless it has too few series to need a warm cache. */
     public static ScrapeCacheWarmer start(StateView view, ReadMemoryBudget memory) {
-        ScrapeCacheWarmer scrape = new ScrapeCacheWarmer(memory);
+        ScrapeCacheWarmer warmer = new ScrapeCacheWarmer(memory);
         if (view.seriesCount() >= SERIES_MIN) {
-            Thread thread = new Thread(() -> scrape.render(view), "first-scrape");
+            Thread thread = new Thread(() -> warmer.render(view), "first-scrape");
             thread.setDaemon(true);
             thread.start();
         }
-        return scrape;
+        return warmer;
     }
 
     void render(StateView view) {
         try {
-            memory.hold(
+            memory.runRetainingView(
                     view,
                     this::close,
                     () -> new Scrape(view, List.of(), ExpositionFormat.negotiate(ACCEPT), memory.cache())
-                            .write(Compression.GZIP, new Discarding()));
+                            .write(Compression.GZIP, new DiscardingStream()));
             logger.atInfo().addKeyValue("series", view.seriesCount()).log("rendered the first scrape");
         } catch (IOException e) {
             logger.debug("stopped rendering the first scrape", e);
@@ -61,7 +61,7 @@ public final class ScrapeCacheWarmer implements Closeable {
         isAborted = true;
     }
 
-    private final class Discarding extends OutputStream {
+    private final class DiscardingStream extends OutputStream {
         @Override
         public void write(int oneByte) {}
 

@@ -65,16 +65,16 @@ public final class ScrapeHandler implements Handler {
     private final String nodeName;
     private final NodeConfig.Web web;
     private final Duration maxStaleness;
-    private final ResponseLimiter slots;
+    private final ResponseLimiter limiter;
     private final ReadMemoryBudget memory;
-    private final ResponseLimiter nodeSlots =
-            new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes");
+    private final ResponseLimiter nodeLimiter =
+            new ResponseLimiter(NODE_SCRAPES_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "scrapes");
 
     /**
      * Creates the handler.
      *
      * @param maxStaleness how long the last confirmed state view may be served without a quorum
-     * @param slots limits concurrent responses that contain pushed metrics
+     * @param limiter limits concurrent responses that contain pushed metrics
      */
     public ScrapeHandler(
             StateReader reader,
@@ -82,10 +82,10 @@ public final class ScrapeHandler implements Handler {
             String nodeName,
             NodeConfig.Web web,
             Duration maxStaleness,
-            ResponseLimiter slots,
+            ResponseLimiter limiter,
             ReadMemoryBudget memory) {
         this.memory = memory;
-        this.slots = slots;
+        this.limiter = limiter;
         this.reader = reader;
         this.metrics = metrics;
         this.nodeName = nodeName;
@@ -95,48 +95,48 @@ public final class ScrapeHandler implements Handler {
 
     @Override
     public void handle(Context ctx) {
-        Set<String> sections = sections(ctx.queryString());
+        Set<String> sections = parseSections(ctx.queryString());
         ctx.future(() -> scrape(ctx, sections));
     }
 
     private CompletableFuture<Void> scrape(Context ctx, Set<String> sections) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         if (sections.equals(Set.of(NODE))) {
             // Node metrics are not replicated, and operators need them most when there is no quorum.
             return CompletableFuture.runAsync(
-                    () -> PlainResponse.unchecked(() -> write(ctx, sections, reader.latest(), false)),
-                    Requests.pool(ctx));
+                    () -> PlainResponse.runUnchecked(() -> authorizeAndSend(ctx, sections, reader.latestView(), false)),
+                    Requests.threadPool(ctx));
         }
-        return view().handleAsync(
-                        (groups, failure) -> {
-                            PlainResponse.unchecked(() -> answer(ctx, sections, begun, groups, failure));
+        return readView().handleAsync(
+                        (view, failure) -> {
+                            PlainResponse.runUnchecked(() -> respond(ctx, sections, startNanos, view, failure));
                             return null;
                         },
-                        Requests.pool(ctx));
+                        Requests.threadPool(ctx));
     }
 
-    private CompletableFuture<StateView> view() {
-        CompletableFuture<StateView> view = reader.linearizable();
+    private CompletableFuture<StateView> readView() {
+        CompletableFuture<StateView> view = reader.readLinearizable();
         // A stale response is useful only if it arrives quickly.
         return maxStaleness.isZero() ? view : view.orTimeout(STALE_AFTER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void answer(
-            Context ctx, Set<String> sections, long begun, @Nullable StateView groups, @Nullable Throwable failure)
+    private void respond(
+            Context ctx, Set<String> sections, long startNanos, @Nullable StateView view, @Nullable Throwable failure)
             throws IOException {
-        metrics.observeScrapeWait((System.nanoTime() - begun) / NANOS_PER_SECOND);
-        if (groups != null) {
-            metrics.countScrape(NodeMetrics.ScrapeResult.CURRENT);
-            write(ctx, sections, groups, false);
+        metrics.observeScrapeWait((System.nanoTime() - startNanos) / NANOS_PER_SECOND);
+        if (view != null) {
+            metrics.recordScrape(NodeMetrics.ScrapeResult.CURRENT);
+            authorizeAndSend(ctx, sections, view, false);
             return;
         }
-        StateView latest = reader.latest();
-        if (latest.isLoaded() && mayServeStale()) {
-            metrics.countScrape(NodeMetrics.ScrapeResult.STALE);
-            write(ctx, sections, latest, true);
+        StateView latest = reader.latestView();
+        if (latest.isLoaded() && canServeStale()) {
+            metrics.recordScrape(NodeMetrics.ScrapeResult.STALE);
+            authorizeAndSend(ctx, sections, latest, true);
         } else {
-            metrics.countScrape(NodeMetrics.ScrapeResult.REFUSED);
-            PlainResponse.error(ctx, 503, reason(failure));
+            metrics.recordScrape(NodeMetrics.ScrapeResult.REFUSED);
+            PlainResponse.sendError(ctx, 503, describeReadFailure(failure));
         }
     }
 
@@ -145,57 +145,57 @@ public final class ScrapeHandler implements Handler {
      * all groups, so they require permission to scrape every group. Other clients get the metrics of their permitted
      * jobs instead.
      */
-    private void write(Context ctx, Set<String> sections, StateView groups, boolean stale) throws IOException {
-        Permissions client = Requests.permissions(ctx, groups);
-        boolean isOfNode = sections.equals(Set.of(NODE));
-        AccessControl.refuse(
-                isOfNode ? client.denialForAll(Permission.SCRAPE) : client.denialForAny(Permission.SCRAPE));
-        try (ResponseLimiter.Slot slot = (isOfNode ? nodeSlots : slots).take(ctx)) {
-            memory.hold(
-                    groups,
+    private void authorizeAndSend(Context ctx, Set<String> sections, StateView view, boolean stale) throws IOException {
+        Permissions permissions = Requests.permissions(ctx, view);
+        boolean isNodeOnly = sections.equals(Set.of(NODE));
+        AccessControl.rejectIfDenied(
+                isNodeOnly ? permissions.checkForAllGroups(Permission.SCRAPE) : permissions.checkForAnyGroup(Permission.SCRAPE));
+        try (ResponseLimiter.Slot slot = (isNodeOnly ? nodeLimiter : limiter).acquire(ctx)) {
+            memory.runRetainingView(
+                    view,
                     slot::abort,
-                    () -> send(
+                    () -> sendMetrics(
                             ctx,
-                            client.mayAll(Permission.SCRAPE)
+                            permissions.isAllowedForAll(Permission.SCRAPE)
                                     ? sections
                                     : sections.stream()
                                             .map(each -> each.equals(NODE) ? JOBS : each)
                                             .collect(Collectors.toSet()),
-                            groups.permitted(client, Permission.SCRAPE),
+                            view.filterByPermission(permissions, Permission.SCRAPE),
                             stale,
-                            new BufferedOutputStream(slot.out(), BUFFER_BYTES)));
+                            new BufferedOutputStream(slot.outputStream(), BUFFER_BYTES)));
         }
     }
 
-    private void send(Context ctx, Set<String> sections, StateView groups, boolean stale, OutputStream out)
+    private void sendMetrics(Context ctx, Set<String> sections, StateView view, boolean stale, OutputStream out)
             throws IOException {
-        long begun = System.nanoTime();
-        ExpositionFormat wanted = ExpositionFormat.negotiate(Requests.header(ctx, "Accept"));
-        Compression compression = AcceptEncoding.preferred(Requests.header(ctx, "Accept-Encoding"));
-        List<MetricFamily> own = new ArrayList<>();
+        long startNanos = System.nanoTime();
+        ExpositionFormat format = ExpositionFormat.negotiate(Requests.header(ctx, "Accept"));
+        Compression compression = AcceptEncoding.negotiate(Requests.header(ctx, "Accept-Encoding"));
+        List<MetricFamily> nodeFamilies = new ArrayList<>();
         if (sections.contains(NODE)) {
-            own.addAll(metrics.collect());
-            own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
+            nodeFamilies.addAll(metrics.collect());
+            nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         } else if (sections.contains(JOBS)) {
-            own.addAll(NodeMetrics.ofJobs(new JobEvaluator(groups, Requests.permissions(ctx, groups), Instant.now())));
-            own.add(metrics.webInfo(Requests.baseUrl(ctx, web)));
+            nodeFamilies.addAll(NodeMetrics.collectJobMetrics(new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now())));
+            nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {
-            own.add(metrics.staleMark(stale));
+            nodeFamilies.add(metrics.buildStalenessGauge(stale));
         }
         Scrape scrape = sections.contains(PUSHED)
-                ? new Scrape(groups, own, wanted, memory.cache())
-                : new Scrape(StateView.EMPTY, own, wanted, new ScrapeCache(0));
+                ? new Scrape(view, nodeFamilies, format, memory.cache())
+                : new Scrape(StateView.EMPTY, nodeFamilies, format, new ScrapeCache(0));
         HttpServletResponse response = ctx.res();
         response.setStatus(200);
         response.setContentType(scrape.format().contentType());
         response.setHeader("Vary", "Accept, Accept-Encoding");
         response.setHeader("Quorumgate-Node", nodeName);
         response.setHeader(
-                "Quorumgate-Applied-Index", Long.toString(groups.position().appliedIndex()));
+                "Quorumgate-Applied-Index", Long.toString(view.position().appliedIndex()));
         response.setHeader(
                 "Quorumgate-State-Hash",
-                HexFormat.of().toHexDigits(groups.position().comparableHash()));
+                HexFormat.of().toHexDigits(view.position().comparableHash()));
         if (stale) {
             response.setHeader("Quorumgate-Stale", "1");
         }
@@ -208,24 +208,24 @@ public final class ScrapeHandler implements Handler {
         }
         scrape.write(compression, out);
         out.flush();
-        metrics.observeScrapeWrite((System.nanoTime() - begun) / NANOS_PER_SECOND, scrape.hiddenFamilies());
+        metrics.observeScrapeWrite((System.nanoTime() - startNanos) / NANOS_PER_SECOND, scrape.hiddenFamilyCount());
     }
 
-    private boolean mayServeStale() {
+    private boolean canServeStale() {
         return !maxStaleness.isZero()
-                && reader.sinceConfirmed()
+                && reader.timeSinceConfirmedRead()
                         .filter(age -> age.compareTo(maxStaleness) <= 0)
                         .isPresent();
     }
 
-    private String reason(@Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : Futures.cause(failure);
+    private String describeReadFailure(@Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : Futures.unwrap(failure);
         if (cause instanceof ReadUnavailableException) {
             return String.valueOf(cause.getMessage());
         }
         if (cause instanceof TimeoutException) {
             return "no majority confirmed in " + STALE_AFTER_MILLIS + " ms that this node is up to date; "
-                    + reader.sinceConfirmed()
+                    + reader.timeSinceConfirmedRead()
                             .map(age -> "the last confirmation was " + age.toSeconds()
                                     + " s ago, which is more than --scrape.max-staleness allows")
                             .orElse("there has been no confirmation since the node started");
@@ -233,18 +233,18 @@ public final class ScrapeHandler implements Handler {
         throw new IllegalStateException("a read failed unexpectedly", failure);
     }
 
-    private static Set<String> sections(@Nullable String query) {
-        List<String> wanted = query == null ? List.of() : QueryString.values(query, COLLECT);
-        if (wanted.isEmpty()) {
+    private static Set<String> parseSections(@Nullable String query) {
+        List<String> requested = query == null ? List.of() : QueryString.parseValues(query, COLLECT);
+        if (requested.isEmpty()) {
             return Set.of(PUSHED, NODE);
         }
-        for (String half : wanted) {
-            if (!half.equals(PUSHED) && !half.equals(NODE) && !half.equals(JOBS)) {
+        for (String section : requested) {
+            if (!section.equals(PUSHED) && !section.equals(NODE) && !section.equals(JOBS)) {
                 throw new RequestException(
                         RefusalReason.MALFORMED,
-                        "unknown " + COLLECT + " value \"" + half + "\"; expected \"pushed\", \"node\" or \"jobs\"");
+                        "unknown " + COLLECT + " value \"" + section + "\"; expected \"pushed\", \"node\" or \"jobs\"");
             }
         }
-        return new TreeSet<>(wanted);
+        return new TreeSet<>(requested);
     }
 }

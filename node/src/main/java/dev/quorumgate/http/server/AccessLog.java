@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 public final class AccessLog implements RequestLog {
     private static final Logger logger = LoggerFactory.getLogger(AccessLog.class);
 
-    private static final int TEXT_MAX = 256;
-    private static final String WEB_SERVERS_OWN_METHOD = "BAD";
+    private static final int VALUE_LENGTH_MAX = 256;
+    private static final String JETTY_BAD_METHOD = "BAD";
     private static final String UNREADABLE = "-";
 
     @Override
@@ -28,25 +28,25 @@ public final class AccessLog implements RequestLog {
             return;
         }
         // Jetty reports unparsable requests under a placeholder method name.
-        boolean isUnreadable = WEB_SERVERS_OWN_METHOD.equals(request.getMethod());
+        boolean isUnreadable = JETTY_BAD_METHOD.equals(request.getMethod());
         long nanos = NanoTime.since(request.getBeginNanoTime());
         logger.atInfo()
-                .addKeyValue("method", isUnreadable ? UNREADABLE : bounded(request.getMethod()))
+                .addKeyValue("method", isUnreadable ? UNREADABLE : truncate(request.getMethod()))
                 .addKeyValue(
                         "path",
-                        isUnreadable ? UNREADABLE : bounded(request.getHttpURI().getPath()))
+                        isUnreadable ? UNREADABLE : truncate(request.getHttpURI().getPath()))
                 .addKeyValue("status", response.getStatus())
                 .addKeyValue("bytes", Response.getContentBytesWritten(response))
                 .addKeyValue("duration_ms", TimeUnit.NANOSECONDS.toMicros(nanos) / 1000.0)
                 .addKeyValue("source", Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request))
-                .addKeyValue("user_agent", bounded(request.getHeaders().get(HttpHeader.USER_AGENT)))
+                .addKeyValue("user_agent", truncate(request.getHeaders().get(HttpHeader.USER_AGENT)))
                 .log("request");
     }
 
-    private static String bounded(@Nullable String text) {
+    private static String truncate(@Nullable String text) {
         if (text == null) {
             return "";
         }
-        return text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "...";
+        return text.length() <= VALUE_LENGTH_MAX ? text : text.substring(0, VALUE_LENGTH_MAX) + "...";
     }
 }

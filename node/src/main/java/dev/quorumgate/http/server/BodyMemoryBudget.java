@@ -27,37 +27,37 @@ import java.util.function.Consumer;
  */
 public final class BodyMemoryBudget {
     /** The placeholder length for a body without a declared length. */
-    static final long UNKNOWN = -1;
+    static final long UNKNOWN_LENGTH = -1;
 
     /** The memory of a request, its streams and its buffers, excluding the body. */
-    private static final long EACH_BYTES = 16 << 10;
+    private static final long OVERHEAD_BYTES = 16 << 10;
 
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor TIMER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Limits limits;
-    private final RequestBodies.Pace pace;
+    private final RequestBodies.MinDataRate minDataRate;
 
     /** Reservations for tiny bodies, which are too short to be worth pausing. */
-    private final Pool brief = new Pool();
+    private final Pool tiny = new Pool();
 
     /** Reservations that cover only the bytes received so far. */
-    private final Pool growing = new Pool();
+    private final Pool incremental = new Pool();
 
     /** Reservations that cover the full length of a body, so that the body can be read to its end. */
-    private final Pool whole = new Pool();
+    private final Pool fullLength = new Pool();
 
     private final NavigableSet<Reservation> paused =
             new TreeSet<>(Comparator.comparingLong(reservation -> reservation.rank));
 
     /** The bodies that are waiting for data from their clients. Only these bodies can stall. */
-    private final Set<Reservation> awaited = new HashSet<>();
+    private final Set<Reservation> awaitingClient = new HashSet<>();
 
-    private long ranks;
-    private boolean isWatching;
+    private long lastRank;
+    private boolean isTimerScheduled;
 
-    BodyMemoryBudget(long bytesMax, RequestBodies.Pace pace) {
+    BodyMemoryBudget(long bytesMax, RequestBodies.MinDataRate minDataRate) {
         this.limits = Limits.of(bytesMax);
-        this.pace = pace;
+        this.minDataRate = minDataRate;
     }
 
     /**
@@ -66,28 +66,28 @@ public final class BodyMemoryBudget {
      *
      * @param smallLength the maximum declared length of a body that counts as small
      * @param assumedLength the length reserved for a body without a declared length
-     * @param growingForLarge the limit on all incremental reservations beyond which a large body must reserve its full
+     * @param incrementalForLarge the limit on all incremental reservations beyond which a large body must reserve its full
      *     length
-     * @param growingForUnknown the corresponding limit for the first bytes of a body of unknown length, which only
+     * @param incrementalForUnknown the corresponding limit for the first bytes of a body of unknown length, which only
      *     appears small
-     * @param growingForSmall the corresponding limit for a small body
-     * @param totalForWhole the total usage up to which a body may reserve its full length
+     * @param incrementalForSmall the corresponding limit for a small body
+     * @param totalForFullLength the total usage up to which a body may reserve its full length
      * @param totalForUnknown the total usage up to which a body of unknown length may grow
      * @param total the total usage up to which a body of known length may grow
-     * @param totalForBrief the total usage up to which tiny bodies, which are never paused, may overdraw the budget
-     * @param briefGuarantee the memory always available to tiny bodies, even if one huge body has overdrawn the budget
+     * @param totalForTiny the total usage up to which tiny bodies, which are never paused, may overdraw the budget
+     * @param tinyGuarantee the memory always available to tiny bodies, even if one huge body has overdrawn the budget
      */
     private record Limits(
             long smallLength,
             long assumedLength,
-            long growingForLarge,
-            long growingForUnknown,
-            long growingForSmall,
-            long totalForWhole,
+            long incrementalForLarge,
+            long incrementalForUnknown,
+            long incrementalForSmall,
+            long totalForFullLength,
             long totalForUnknown,
             long total,
-            long totalForBrief,
-            long briefGuarantee) {
+            long totalForTiny,
+            long tinyGuarantee) {
         static Limits of(long bytesMax) {
             return new Limits(
                     /* smallLength= */ bytesMax / 64,
@@ -111,42 +111,42 @@ public final class BodyMemoryBudget {
 
     /** The memory reserved for one request body. A reservation starts empty, and grows until it is closed. */
     public final class Reservation {
-        private Pool pool = growing;
-        private long own;
-        private long wanted;
+        private Pool pool = incremental;
+        private long reservedBytes;
+        private long requestedBytes;
         private long length;
 
         /** The sort key in the queue of paused bodies; negative if this body was moved to the front. */
         private long rank;
 
-        private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
-        private Consumer<RequestException> refuse = refusal -> {};
-        private long since;
-        private long behindNanos;
+        private CompletableFuture<Void> pendingGrant = CompletableFuture.completedFuture(null);
+        private Consumer<RequestException> stallHandler = refusal -> {};
+        private long waitStartNanos;
+        private long lagNanos;
         private long pausedNanos;
         private boolean isClosed;
 
         /**
          * Requests enough memory for a total of {@code bytes} body bytes.
          *
-         * @param announced the declared length of the body, or {@link #UNKNOWN}
+         * @param declaredLength the declared length of the body, or {@link #UNKNOWN_LENGTH}
          * @return a future that completes when the memory is granted or the reservation is closed
          */
-        public CompletableFuture<Void> growTo(long bytes, long announced) {
+        public CompletableFuture<Void> growTo(long bytes, long declaredLength) {
             CompletableFuture<Void> result;
             synchronized (BodyMemoryBudget.this) {
-                wanted = EACH_BYTES + bytes;
-                length = announced;
-                rank = rank == 0 ? ++ranks : rank;
-                if (isClosed || wanted <= own || tryToGrow()) {
+                requestedBytes = OVERHEAD_BYTES + bytes;
+                length = declaredLength;
+                rank = rank == 0 ? ++lastRank : rank;
+                if (isClosed || requestedBytes <= reservedBytes || tryToGrow()) {
                     return CompletableFuture.completedFuture(null);
                 }
                 result = new CompletableFuture<>();
-                room = result;
-                since = System.nanoTime();
+                pendingGrant = result;
+                waitStartNanos = System.nanoTime();
                 paused.add(this);
             }
-            resume(false);
+            resumePausedBodies(false);
             return result;
         }
 
@@ -155,76 +155,76 @@ public final class BodyMemoryBudget {
          *
          * @throws RequestException if the budget is exhausted
          */
-        void takeNow(long bytes) {
-            List<Runnable> calls = new ArrayList<>();
+        void reserveNow(long bytes) {
+            List<Runnable> callbacks = new ArrayList<>();
             try {
                 synchronized (BodyMemoryBudget.this) {
-                    long more = EACH_BYTES + bytes - own;
-                    if (isClosed || more <= 0) {
+                    long extraBytes = OVERHEAD_BYTES + bytes - reservedBytes;
+                    if (isClosed || extraBytes <= 0) {
                         return;
                     }
-                    while (brief.bytes + more > limits.briefGuarantee()
-                            && usedBytes() + more > limits.totalForBrief()) {
-                        if (!refuseStalled(calls)) {
-                            throw shortage();
+                    while (tiny.bytes + extraBytes > limits.tinyGuarantee()
+                            && usedBytes() + extraBytes > limits.totalForTiny()) {
+                        if (!tryToRejectStalled(callbacks)) {
+                            throw budgetExhaustedError();
                         }
                     }
-                    hold(brief, own + more);
+                    chargeToPool(tiny, reservedBytes + extraBytes);
                 }
             } finally {
-                calls.forEach(Runnable::run);
+                callbacks.forEach(Runnable::run);
             }
         }
 
         /** Returns whether the body is small enough to use the headroom that large bodies must leave free. */
         private boolean isSmall() {
-            return length == UNKNOWN ? wanted <= 2 * EACH_BYTES : length <= limits.smallLength();
+            return length == UNKNOWN_LENGTH ? requestedBytes <= 2 * OVERHEAD_BYTES : length <= limits.smallLength();
         }
 
         private boolean tryToGrow() {
-            long smallMax = length == UNKNOWN ? limits.growingForUnknown() : limits.growingForSmall();
-            long usedMax = length == UNKNOWN ? limits.totalForUnknown() : limits.total();
-            boolean fits = pool == growing
-                    && growing.bytes - own + wanted <= (isSmall() ? smallMax : limits.growingForLarge())
-                    && usedBytes() - own + wanted <= usedMax;
+            long smallMax = length == UNKNOWN_LENGTH ? limits.incrementalForUnknown() : limits.incrementalForSmall();
+            long usedMax = length == UNKNOWN_LENGTH ? limits.totalForUnknown() : limits.total();
+            boolean fits = pool == incremental
+                    && incremental.bytes - reservedBytes + requestedBytes <= (isSmall() ? smallMax : limits.incrementalForLarge())
+                    && usedBytes() - reservedBytes + requestedBytes <= usedMax;
             if (fits) {
-                hold(growing, wanted);
+                chargeToPool(incremental, requestedBytes);
             }
             return fits;
         }
 
-        private boolean tryToReserveWhole() {
-            long bytes = Math.max(wanted, length == UNKNOWN ? limits.assumedLength() : EACH_BYTES + length);
-            boolean fits = whole.reservations.isEmpty()
-                    || whole.reservations.iterator().next() == this
-                    || usedBytes() - own + bytes <= limits.totalForWhole();
+        private boolean tryToReserveFullLength() {
+            long bytes = Math.max(requestedBytes, length == UNKNOWN_LENGTH ? limits.assumedLength() : OVERHEAD_BYTES + length);
+            boolean fits = fullLength.reservations.isEmpty()
+                    || fullLength.reservations.iterator().next() == this
+                    || usedBytes() - reservedBytes + bytes <= limits.totalForFullLength();
             if (fits) {
-                hold(whole, bytes);
+                chargeToPool(fullLength, bytes);
             }
             return fits;
         }
 
-        private void hold(Pool target, long bytes) {
+        private void chargeToPool(Pool target, long bytes) {
             if (target != pool) {
                 pool.reservations.remove(this);
             }
-            pool.bytes -= own;
+            pool.bytes -= reservedBytes;
             pool = target;
-            own = bytes;
-            pool.bytes += own;
+            reservedBytes = bytes;
+            pool.bytes += reservedBytes;
             pool.reservations.add(this);
         }
 
         /**
-         * Starts timing a wait for data from the client, to detect a stall. {@link #received} ends the wait.
+         * Starts timing a wait for data from the client, to detect a stall. {@link #recordReceived} ends the wait.
          *
          * @param onStall called if the body is rejected for stalling; must not block
          */
-        public void awaitClient(Consumer<RequestException> onStall) {
+        public void startStallTimer(Consumer<RequestException> onStall) {
             synchronized (BodyMemoryBudget.this) {
-                if (own > 0 && awaited.add(this)) {
-                    refuse = onStall;
-                    since = System.nanoTime();
+                if (reservedBytes > 0 && awaitingClient.add(this)) {
+                    stallHandler = onStall;
+                    waitStartNanos = System.nanoTime();
                 }
             }
         }
@@ -233,48 +233,48 @@ public final class BodyMemoryBudget {
          * Records received bytes, which reduce the client's lag behind the minimum data rate. The lag never falls below
          * zero, so a client cannot build up credit.
          */
-        public void received(long bytes) {
+        public void recordReceived(long bytes) {
             synchronized (BodyMemoryBudget.this) {
-                long behind = awaited.remove(this) ? behindAt(System.nanoTime()) : behindNanos;
-                behindNanos = Math.max(0, behind - pace.nanosFor(bytes));
+                long lag = awaitingClient.remove(this) ? lagNanosAt(System.nanoTime()) : lagNanos;
+                lagNanos = Math.max(0, lag - minDataRate.transferNanos(bytes));
             }
         }
 
-        private long behindAt(long now) {
-            return behindNanos + now - since;
+        private long lagNanosAt(long now) {
+            return lagNanos + now - waitStartNanos;
         }
 
         /** Returns the total time for which the body has been paused for lack of memory. */
         long pausedNanos() {
             synchronized (BodyMemoryBudget.this) {
-                return pausedNanos + (paused.contains(this) ? System.nanoTime() - since : 0);
+                return pausedNanos + (paused.contains(this) ? System.nanoTime() - waitStartNanos : 0);
             }
         }
 
         /** Releases the reserved memory permanently. Idempotent. */
         public void close() {
-            List<Runnable> calls = new ArrayList<>();
+            List<Runnable> callbacks = new ArrayList<>();
             synchronized (BodyMemoryBudget.this) {
                 free();
-                endPause(calls);
+                endPause(callbacks);
             }
-            calls.forEach(Runnable::run);
-            resume(false);
+            callbacks.forEach(Runnable::run);
+            resumePausedBodies(false);
         }
 
         private void free() {
             isClosed = true;
-            awaited.remove(this);
+            awaitingClient.remove(this);
             pool.reservations.remove(this);
-            pool.bytes -= own;
-            own = 0;
+            pool.bytes -= reservedBytes;
+            reservedBytes = 0;
         }
 
-        private void endPause(List<Runnable> calls) {
+        private void endPause(List<Runnable> callbacks) {
             if (paused.remove(this)) {
-                pausedNanos += System.nanoTime() - since;
-                CompletableFuture<Void> granted = room;
-                calls.add(() -> granted.complete(null));
+                pausedNanos += System.nanoTime() - waitStartNanos;
+                CompletableFuture<Void> granted = pendingGrant;
+                callbacks.add(() -> granted.complete(null));
             }
         }
     }
@@ -286,47 +286,47 @@ public final class BodyMemoryBudget {
     /**
      * Resumes the paused bodies for which memory is available.
      *
-     * @param isWatch true if called by the timer, which also rejects stalled bodies
+     * @param isTimerTick true if called by the timer, which also rejects stalled bodies
      */
-    private void resume(boolean isWatch) {
-        List<Runnable> calls = new ArrayList<>(); // run outside the lock
+    private void resumePausedBodies(boolean isTimerTick) {
+        List<Runnable> callbacks = new ArrayList<>(); // run outside the lock
         synchronized (this) {
             while (!paused.isEmpty()) {
-                Reservation next = whole.reservations.stream()
+                Reservation next = fullLength.reservations.stream()
                         .findFirst()
                         .filter(paused::contains)
                         .orElseGet(paused::first);
-                if (next.tryToGrow() || next.tryToReserveWhole()) {
-                    next.endPause(calls);
-                } else if (isWatch && refuseStalled(calls)) {
-                    preferNewest();
+                if (next.tryToGrow() || next.tryToReserveFullLength()) {
+                    next.endPause(callbacks);
+                } else if (isTimerTick && tryToRejectStalled(callbacks)) {
+                    prioritizeNewestPaused();
                 } else {
                     break;
                 }
             }
-            if (isWatch) {
+            if (isTimerTick) {
                 // A small body that was paused must not wait for all large bodies ahead of it.
-                for (Reservation each : List.copyOf(paused)) {
-                    if (each.isSmall() && each.tryToGrow()) {
-                        each.endPause(calls);
+                for (Reservation reservation : List.copyOf(paused)) {
+                    if (reservation.isSmall() && reservation.tryToGrow()) {
+                        reservation.endPause(callbacks);
                     }
                 }
             }
-            if (isWatch || !isWatching) {
-                isWatching = !paused.isEmpty();
-                if (isWatching) {
-                    SOON.execute(() -> resume(true));
+            if (isTimerTick || !isTimerScheduled) {
+                isTimerScheduled = !paused.isEmpty();
+                if (isTimerScheduled) {
+                    TIMER.execute(() -> resumePausedBodies(true));
                 }
             }
         }
-        calls.forEach(Runnable::run);
+        callbacks.forEach(Runnable::run);
     }
 
     /**
      * Moves the newest paused body to the front of the queue. Clients often stall together, and a stall cannot be
      * detected while the body is paused, so a new client would otherwise wait for each older one to time out.
      */
-    private void preferNewest() {
+    private void prioritizeNewestPaused() {
         if (paused.first().rank > 0) {
             Reservation newest = paused.last();
             paused.remove(newest);
@@ -335,36 +335,36 @@ public final class BodyMemoryBudget {
         }
     }
 
-    private boolean refuseStalled(List<Runnable> calls) {
+    private boolean tryToRejectStalled(List<Runnable> callbacks) {
         long now = System.nanoTime();
-        Reservation slowest = awaited.stream()
-                .max(Comparator.comparingLong(reservation -> reservation.behindAt(now)))
+        Reservation slowest = awaitingClient.stream()
+                .max(Comparator.comparingLong(reservation -> reservation.lagNanosAt(now)))
                 .orElse(null);
-        if (slowest == null || slowest.behindAt(now) <= pace.slowAfter().toNanos()) {
+        if (slowest == null || slowest.lagNanosAt(now) <= minDataRate.lagMax().toNanos()) {
             return false;
         }
         slowest.free();
-        calls.add(() -> slowest.refuse.accept(shortage()));
+        callbacks.add(() -> slowest.stallHandler.accept(budgetExhaustedError()));
         return true;
     }
 
-    private static RequestException shortage() {
+    private static RequestException budgetExhaustedError() {
         return new RequestException(
                 RefusalReason.UNAVAILABLE,
                 "other requests are using all the memory reserved for slow request bodies; nothing was stored, send it again");
     }
 
     public synchronized long usedBytes() {
-        return brief.bytes + growing.bytes + whole.bytes;
+        return tiny.bytes + incremental.bytes + fullLength.bytes;
     }
 
     /** Returns the number of request bodies that are waiting for data from their clients. */
-    public synchronized int awaited() {
-        return awaited.size();
+    public synchronized int awaitingClientCount() {
+        return awaitingClient.size();
     }
 
     /** Returns the number of request bodies that are waiting for memory. */
-    public synchronized int paused() {
+    public synchronized int pausedCount() {
         return paused.size();
     }
 }

@@ -25,27 +25,27 @@ public final class ErrorResponses {
             case HttpStatus.PAYLOAD_TOO_LARGE_413 -> ctx.header(Header.CONNECTION, "close");
             default -> {}
         }
-        send(ctx, refusal.status(), refusal.text(), refusal.details());
+        send(ctx, refusal.status(), refusal.message(), refusal.details());
     }
 
-    static void send(Context ctx, int status, String text) {
-        send(ctx, status, text, Collections.emptySortedMap());
+    static void send(Context ctx, int status, String message) {
+        send(ctx, status, message, Collections.emptySortedMap());
     }
 
-    private static void send(Context ctx, int status, String text, SortedMap<String, Object> details) {
+    private static void send(Context ctx, int status, String message, SortedMap<String, Object> details) {
         NormalizedRequest request = NormalizedRequest.of(ctx);
         // Use the raw path, because a malformed path has no decoded form.
         if (new RequestPath(request.rawPath())
-                .withoutLeadingSlashes()
+                .collapseLeadingSlashes()
                 .decoded()
                 .startsWith(request.prefix() + API_V2)) {
             JsonResponse.send(
                     ctx,
                     status,
                     ProblemDetails.CONTENT_TYPE,
-                    ProblemDetails.of(status, HttpStatus.getMessage(status), text, details));
+                    ProblemDetails.of(status, HttpStatus.getMessage(status), message, details));
         } else {
-            sendPlain(ctx, status, text);
+            sendPlain(ctx, status, message);
         }
     }
 
@@ -53,11 +53,11 @@ public final class ErrorResponses {
      * Sends an error as plain text, or as an OTLP status if the client is an OpenTelemetry exporter, which would not
      * display plain text.
      */
-    public static void sendPlain(Context ctx, int status, String text) {
-        if (OtlpResponse.isExpected(ctx)) {
-            OtlpResponse.refuse(ctx, status, text);
+    public static void sendPlain(Context ctx, int status, String message) {
+        if (OtlpResponse.isOtlpRequest(ctx)) {
+            OtlpResponse.sendError(ctx, status, message);
         } else {
-            PlainResponse.error(ctx, status, text);
+            PlainResponse.sendError(ctx, status, message);
         }
     }
 }

@@ -10,15 +10,15 @@ import io.javalin.security.RouteRole;
  * @param handler the value of the label {@code handler}
  */
 public record HandlerLabel(String handler) implements RouteRole {
-    public static HandlerLabel as(String handler) {
+    public static HandlerLabel of(String handler) {
         return new HandlerLabel(handler);
     }
 
     /** Counts a completed request if its route has a handler label. */
-    public static void count(Context ctx, NodeMetrics metrics) {
+    public static void countRequest(Context ctx, NodeMetrics metrics) {
         for (RouteRole role : ctx.routeRoles()) {
-            if (role instanceof HandlerLabel counted) {
-                metrics.countRequest(ctx.statusCode(), counted.handler, Requests.method(ctx));
+            if (role instanceof HandlerLabel label) {
+                metrics.recordRequest(ctx.statusCode(), label.handler, Requests.method(ctx));
             }
         }
     }

@@ -63,19 +63,19 @@ public final class HttpServer implements Closeable {
     private final Optional<TlsServer> tls;
 
     /** The number of connections to the gRPC port, which shares this server's heap budget for connections. */
-    private final AtomicInteger guests = new AtomicInteger();
+    private final AtomicInteger grpcConnections = new AtomicInteger();
 
     /**
      * Configures the server without starting it.
      *
-     * @param passed the socket inherited from systemd, or empty to listen on the configured addresses
+     * @param inheritedSocket the socket inherited from systemd, or empty to listen on the configured addresses
      */
     HttpServer(
             Consumer<JavalinConfig> api,
             NodeConfig.Web web,
             WebConfigFile webConfig,
             ServerLimits limits,
-            Optional<ServerSocketChannel> passed)
+            Optional<ServerSocketChannel> inheritedSocket)
             throws GeneralSecurityException {
         this.limits = limits;
         this.tls = webConfig.state().tls().isEmpty() ? Optional.empty() : Optional.of(new TlsServer(webConfig.state()));
@@ -94,11 +94,11 @@ public final class HttpServer implements Closeable {
             config.jetty.modifyServletContextHandler(HttpServer::configure);
             config.jetty.modifyHttpConfiguration(HttpServer::configure);
             config.jetty.modifyServer(HttpServer::removeStatistics);
-            passed.ifPresentOrElse(
-                    socket -> config.jetty.addConnector((server, http) -> connector(server, http, socket)),
+            inheritedSocket.ifPresentOrElse(
+                    socket -> config.jetty.addConnector((server, http) -> createConnector(server, http, socket)),
                     () -> web.listenAddresses()
                             .forEach(address ->
-                                    config.jetty.addConnector((server, http) -> connector(server, http, address))));
+                                    config.jetty.addConnector((server, http) -> createConnector(server, http, address))));
             api.accept(config);
             // Runs after the API setup, so that these handlers wrap the handlers that the API adds.
             config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
@@ -115,11 +115,11 @@ public final class HttpServer implements Closeable {
     public static HttpServer start(
             Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
             throws IOException {
-        Optional<ServerSocketChannel> passed =
-                web.systemdSocket() ? Optional.of(SocketActivationConnector.take(System.getenv())) : Optional.empty();
+        Optional<ServerSocketChannel> inheritedSocket =
+                web.systemdSocket() ? Optional.of(SocketActivationConnector.inheritedSocket(System.getenv())) : Optional.empty();
         HttpServer server;
         try {
-            server = new HttpServer(api, web, webConfig, limits, passed);
+            server = new HttpServer(api, web, webConfig, limits, inheritedSocket);
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "--web.config.file: this version of Java does not support these TLS settings: " + e.getMessage(),
@@ -129,15 +129,15 @@ public final class HttpServer implements Closeable {
             server.javalin.start();
         } catch (RuntimeException e) {
             server.connectors.forEach(ServerConnector::close);
-            throw new IOException(bindFailure(e, web), e);
+            throw new IOException(describeBindFailure(e, web), e);
         }
         server.addresses()
                 .forEach(address ->
                         logger.atInfo().addKeyValue("address", address).log("Listening on"));
         logger.atInfo()
-                .addKeyValue("http2", server.tls.isPresent() && server.tls.get().http2())
+                .addKeyValue("http2", server.tls.isPresent() && server.tls.get().isHttp2Enabled())
                 .log(server.tls.isPresent() ? "TLS is enabled." : "TLS is disabled.");
-        webConfig.follow();
+        webConfig.startWatching();
         return server;
     }
 
@@ -177,8 +177,8 @@ public final class HttpServer implements Closeable {
         }
     }
 
-    private ServerConnector connector(Server server, HttpConfiguration http, ListenAddress address) {
-        ServerConnector connector = added(new GracefulConnector(server, -1, this::hasRoom, connectionFactories(http)));
+    private ServerConnector createConnector(Server server, HttpConfiguration http, ListenAddress address) {
+        ServerConnector connector = registerConnector(new GracefulConnector(server, -1, this::canKeepAlive, createConnectionFactories(http)));
         if (!address.host().isEmpty()) {
             connector.setHost(address.host());
         }
@@ -192,42 +192,42 @@ public final class HttpServer implements Closeable {
         return connector;
     }
 
-    private ServerConnector connector(Server server, HttpConfiguration http, ServerSocketChannel passed) {
+    private ServerConnector createConnector(Server server, HttpConfiguration http, ServerSocketChannel inheritedSocket) {
         try {
-            return added(new SocketActivationConnector(server, passed, this::hasRoom, connectionFactories(http)));
+            return registerConnector(new SocketActivationConnector(server, inheritedSocket, this::canKeepAlive, createConnectionFactories(http)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private boolean hasRoom() {
-        return connections() < limits.connections().restingMax() - placesOf(guests.get()) / 4 * 3;
+    private boolean canKeepAlive() {
+        return connectionCount() < limits.connections().keepAliveMax() - equivalentHttpConnections(grpcConnections.get()) / 4 * 3;
     }
 
     /**
      * Reserves memory for one gRPC connection from this server's connection budget, and returns whether enough was
      * available. A quarter of the budget always remains for HTTP.
      */
-    public synchronized boolean lendConnection() {
-        int lent = placesOf(guests.get() + 1);
-        boolean fits = lent <= limits.connections().restingMax()
-                && connections() + lent < limits.connections().max();
+    public synchronized boolean tryReserveGrpcConnection() {
+        int grpcSlots = equivalentHttpConnections(grpcConnections.get() + 1);
+        boolean fits = grpcSlots <= limits.connections().keepAliveMax()
+                && connectionCount() + grpcSlots < limits.connections().max();
         if (fits) {
-            leaveRoomFor(guests.incrementAndGet());
+            updateConnectionLimit(grpcConnections.incrementAndGet());
         }
         return fits;
     }
 
-    /** Releases the memory reserved by a successful {@link #lendConnection}. */
-    public synchronized void returnConnection() {
-        leaveRoomFor(guests.decrementAndGet());
+    /** Releases the memory reserved by a successful {@link #tryReserveGrpcConnection}. */
+    public synchronized void releaseGrpcConnection() {
+        updateConnectionLimit(grpcConnections.decrementAndGet());
         // Jetty applies a new limit only when a connection opens or closes, so simulate a failed accept.
         connectionLimit().onAccepting(null);
         connectionLimit().onAcceptFailed(null, null);
     }
 
-    private void leaveRoomFor(int guestCount) {
-        connectionLimit().setMaxNetworkConnectionCount(limits.connections().max() - placesOf(guestCount));
+    private void updateConnectionLimit(int grpcCount) {
+        connectionLimit().setMaxNetworkConnectionCount(limits.connections().max() - equivalentHttpConnections(grpcCount));
     }
 
     private NetworkConnectionLimit connectionLimit() {
@@ -238,37 +238,37 @@ public final class HttpServer implements Closeable {
      * Returns how many HTTP connections use as much memory as the given number of gRPC connections. A gRPC connection
      * costs as much as a TLS connection.
      */
-    private int placesOf(int guestCount) {
-        return guestCount
+    private int equivalentHttpConnections(int grpcCount) {
+        return grpcCount
                 * ServerLimits.Connections.TLS_BYTES
-                / limits.connections().bytesEach();
+                / limits.connections().bytesPerConnection();
     }
 
     /** Returns the estimated memory of all HTTP and gRPC connections. */
     public long connectionBytes() {
-        return (long) (connections() + placesOf(guests.get()))
-                * limits.connections().bytesEach();
+        return (long) (connectionCount() + equivalentHttpConnections(grpcConnections.get()))
+                * limits.connections().bytesPerConnection();
     }
 
     /** Returns the number of open HTTP connections, including idle ones. */
-    public int connections() {
+    public int connectionCount() {
         int count = 0;
-        for (ServerConnector each : connectors) {
-            count += each.getConnectedEndPoints().size();
+        for (ServerConnector connector : connectors) {
+            count += connector.getConnectedEndPoints().size();
         }
         return count;
     }
 
-    private ServerConnector added(ServerConnector connector) {
+    private ServerConnector registerConnector(ServerConnector connector) {
         connector.setIdleTimeout(limits.connections().idleTimeout().toMillis());
         connectors.add(connector);
         return connector;
     }
 
-    private ConnectionFactory[] connectionFactories(HttpConfiguration http) {
+    private ConnectionFactory[] createConnectionFactories(HttpConfiguration http) {
         HttpConnectionFactory http1 =
                 new HeaderLimitingConnectionFactory(new HttpConfiguration(http), limits.headers());
-        return tls.map(each -> each.connectionFactories(http1)).orElseGet(() -> new ConnectionFactory[] {http1});
+        return tls.map(each -> each.createConnectionFactories(http1)).orElseGet(() -> new ConnectionFactory[] {http1});
     }
 
     private static void configure(ServletContextHandler context) {
@@ -303,7 +303,7 @@ public final class HttpServer implements Closeable {
         server.setRequestLog(new AccessLog());
         server.setStopTimeout(GracefulConnector.STOP_TIMEOUT.toMillis());
         server.insertHandler(new RequestNormalizer(routePrefix));
-        server.insertHandler(new KeepAliveLimit(this::hasRoom));
+        server.insertHandler(new KeepAliveLimit(this::canKeepAlive));
         server.insertHandler(new GracefulHandler());
         server.addBean(new NetworkConnectionLimit(limits.connections().max(), server));
         server.setErrorHandler((request, response, callback) -> {
@@ -317,15 +317,15 @@ public final class HttpServer implements Closeable {
      *
      * @throws IOException if an address cannot be bound; the message includes the remedy
      */
-    public static void requireFree(NodeConfig.Web web) throws IOException {
+    public static void requireFreeAddresses(NodeConfig.Web web) throws IOException {
         if (web.systemdSocket()) {
             return;
         }
         for (ListenAddress address : web.listenAddresses()) {
             try {
-                address.tryToListen();
+                address.checkBindable();
             } catch (IOException | RuntimeException e) {
-                throw new IOException(bindFailure(e, web), e);
+                throw new IOException(describeBindFailure(e, web), e);
             }
         }
     }
@@ -333,21 +333,21 @@ public final class HttpServer implements Closeable {
     /**
      * Returns a hint to use the next port and import the groups, because a busy port often belongs to a Pushgateway.
      */
-    private static String besideAnother(ListenAddress taken) {
-        int next = taken.port() % 65_535 + 1;
-        return ", for example with --web.listen-address=" + new ListenAddress(taken.host(), next)
-                + ". If a Pushgateway uses it, 'quorumgate import http://localhost:" + taken.port()
+    private static String suggestNextPort(ListenAddress busyAddress) {
+        int nextPort = busyAddress.port() % 65_535 + 1;
+        return ", for example with --web.listen-address=" + new ListenAddress(busyAddress.host(), nextPort)
+                + ". If a Pushgateway uses it, 'quorumgate import http://localhost:" + busyAddress.port()
                 + "' can then copy its groups";
     }
 
-    private static String bindFailure(Throwable failure, NodeConfig.Web web) {
+    private static String describeBindFailure(Throwable failure, NodeConfig.Web web) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException) {
-                String reason = ListenAddress.refusal(String.valueOf(cause.getMessage()));
+                String reason = ListenAddress.explainBindError(String.valueOf(cause.getMessage()));
                 return "--web.listen-address: cannot listen on " + web.listenAddresses() + ": " + reason
                         + (reason.startsWith(ListenAddress.IN_USE)
                                         && web.listenAddresses().size() == 1
-                                ? besideAnother(web.listenAddresses().get(0))
+                                ? suggestNextPort(web.listenAddresses().get(0))
                                 : "");
             }
         }

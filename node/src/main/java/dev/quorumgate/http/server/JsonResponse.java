@@ -26,8 +26,8 @@ public final class JsonResponse {
     /** Sends a small, buffered JSON document with the given status and content type. */
     public static void send(Context ctx, int status, String contentType, JsonDocument document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PlainResponse.unchecked(() -> document.writeTo(out));
-        PlainResponse.bytes(ctx, status, contentType, out.toByteArray());
+        PlainResponse.runUnchecked(() -> document.writeTo(out));
+        PlainResponse.sendBytes(ctx, status, contentType, out.toByteArray());
     }
 
     /** Streams a JSON document of any size as it is generated, which may block. Omits the body for a HEAD request. */

@@ -22,63 +22,63 @@ import java.util.function.Function;
 public final class LinearizableReads {
     private final StateReader reader;
     private final ReadMemoryBudget memory;
-    private final ResponseLimiter slots;
+    private final ResponseLimiter limiter;
 
-    public LinearizableReads(StateReader reader, ReadMemoryBudget memory, ResponseLimiter slots) {
+    public LinearizableReads(StateReader reader, ReadMemoryBudget memory, ResponseLimiter limiter) {
         this.memory = memory;
         this.reader = reader;
-        this.slots = slots;
+        this.limiter = limiter;
     }
 
     /** Writes a response from a state view. */
-    public interface Use {
+    public interface Responder {
         /** Writes the response to {@code out}, using {@link JsonResponse#stream}. */
-        void of(StateView groups, OutputStream out) throws IOException;
+        void writeResponse(StateView view, OutputStream out) throws IOException;
     }
 
     /** Responds from a state view that contains only the groups that the client may scrape. */
-    public CompletableFuture<Void> answer(Context ctx, Use use) {
-        return answerFromAll(
+    public CompletableFuture<Void> respond(Context ctx, Responder responder) {
+        return respondUnfiltered(
                 ctx,
-                (groups, out) -> use.of(
-                        AccessControl.permitted(Requests.permissions(ctx, groups), groups, Permission.SCRAPE), out));
+                (view, out) -> responder.writeResponse(
+                        AccessControl.filterByPermission(Requests.permissions(ctx, view), view, Permission.SCRAPE), out));
     }
 
     /**
      * Responds from the unfiltered state view, on the server's thread pool. The future fails with
      * {@link RequestException} if the linearizable read fails, or too many responses are in progress.
      */
-    public CompletableFuture<Void> answerFromAll(Context ctx, Use use) {
-        return reader.linearizable()
+    public CompletableFuture<Void> respondUnfiltered(Context ctx, Responder responder) {
+        return reader.readLinearizable()
                 .exceptionally(failure -> {
-                    throw unavailable(Futures.cause(failure));
+                    throw toUnavailableError(Futures.unwrap(failure));
                 })
                 .thenAcceptAsync(
-                        groups -> PlainResponse.unchecked(() -> withSlot(ctx, groups, use)), Requests.pool(ctx));
+                        view -> PlainResponse.runUnchecked(() -> respondWithinLimits(ctx, view, responder)), Requests.threadPool(ctx));
     }
 
     /**
      * Starts a deletion or restore based on the unfiltered state view. Releases the response slot and the view without
      * waiting for the result.
      */
-    public <T> CompletableFuture<T> change(Context ctx, Function<StateView, CompletableFuture<T>> begin) {
-        CompletableFuture<CompletableFuture<T>> begun = new CompletableFuture<>();
-        return answerFromAll(ctx, (groups, out) -> begun.complete(begin.apply(groups)))
-                .thenCompose(released -> begun.join());
+    public <T> CompletableFuture<T> readThenMutate(Context ctx, Function<StateView, CompletableFuture<T>> mutation) {
+        CompletableFuture<CompletableFuture<T>> pendingResult = new CompletableFuture<>();
+        return respondUnfiltered(ctx, (view, out) -> pendingResult.complete(mutation.apply(view)))
+                .thenCompose(released -> pendingResult.join());
     }
 
     /** Returns the client's permissions according to this node's latest state view, which may be stale. */
     public Permissions permissions(Context ctx) {
-        return Requests.permissions(ctx, reader.latest());
+        return Requests.permissions(ctx, reader.latestView());
     }
 
-    private void withSlot(Context ctx, StateView groups, Use use) throws IOException {
-        try (ResponseLimiter.Slot slot = slots.take(ctx)) {
-            memory.hold(groups, slot::abort, () -> use.of(groups, slot.out()));
+    private void respondWithinLimits(Context ctx, StateView view, Responder responder) throws IOException {
+        try (ResponseLimiter.Slot slot = limiter.acquire(ctx)) {
+            memory.runRetainingView(view, slot::abort, () -> responder.writeResponse(view, slot.outputStream()));
         }
     }
 
-    private static RequestException unavailable(Throwable cause) {
+    private static RequestException toUnavailableError(Throwable cause) {
         if (cause instanceof ReadUnavailableException) {
             return new RequestException(RefusalReason.UNAVAILABLE, String.valueOf(cause.getMessage()));
         }

@@ -23,7 +23,7 @@ import org.eclipse.jetty.server.Request;
  */
 public final class NormalizedRequest extends Request.Wrapper {
     /**
-     * The marker prepended to paths outside the route prefix. No result of {@link #routable} starts with this marker.
+     * The marker prepended to paths outside the route prefix. No result of {@link #escapeForRouting} starts with this marker.
      */
     public static final String OUTSIDE_PREFIX = "/~outside";
 
@@ -36,68 +36,68 @@ public final class NormalizedRequest extends Request.Wrapper {
     /** The decoded path without the route prefix, or empty if the path is malformed or outside the prefix. */
     private Optional<RequestPath> path = Optional.empty();
 
-    private Optional<RequestException> malformed = Optional.empty();
+    private Optional<RequestException> pathError = Optional.empty();
 
     /**
      * Wraps and normalizes a request.
      *
      * @param prefix the route prefix: either empty, or with a leading slash and no trailing slash
      */
-    NormalizedRequest(Request sent, String prefix) {
-        super(sent);
+    NormalizedRequest(Request original, String prefix) {
+        super(original);
         this.prefix = prefix;
-        HttpURI sentUri = sent.getHttpURI();
-        String routed = normalize();
-        this.uri = routed.equals(sentUri.getPath())
-                ? sentUri
-                : HttpURI.build().path(routed).query(sentUri.getQuery()).asImmutable();
-        this.headers = sent.getHeaders().contains(Header.X_HTTP_METHOD_OVERRIDE)
-                ? HttpFields.build(sent.getHeaders()).remove(Header.X_HTTP_METHOD_OVERRIDE)
-                : sent.getHeaders();
+        HttpURI originalUri = original.getHttpURI();
+        String routedPath = normalizePath();
+        this.uri = routedPath.equals(originalUri.getPath())
+                ? originalUri
+                : HttpURI.build().path(routedPath).query(originalUri.getQuery()).asImmutable();
+        this.headers = original.getHeaders().contains(Header.X_HTTP_METHOD_OVERRIDE)
+                ? HttpFields.build(original.getHeaders()).remove(Header.X_HTTP_METHOD_OVERRIDE)
+                : original.getHeaders();
     }
 
     static NormalizedRequest of(Context ctx) {
         // Called several times per request, and unwrapping is faster than an attribute lookup.
-        ServletRequest ofJetty = ((ServletRequestWrapper) ctx.req()).getRequest();
-        return Request.as(((ServletApiRequest) ofJetty).getRequest(), NormalizedRequest.class);
+        ServletRequest jettyRequest = ((ServletRequestWrapper) ctx.req()).getRequest();
+        return Request.as(((ServletApiRequest) jettyRequest).getRequest(), NormalizedRequest.class);
     }
 
-    private String normalize() {
-        RequestPath whole;
+    private String normalizePath() {
+        RequestPath fullPath;
         try {
-            whole = RequestPath.decode(rawPath()).withoutLeadingSlashes();
+            fullPath = RequestPath.decode(rawPath()).collapseLeadingSlashes();
         } catch (RequestException e) {
-            malformed = Optional.of(e); // reported after authentication
+            pathError = Optional.of(e); // reported after authentication
             return OUTSIDE_PREFIX;
         }
-        if (!whole.isBelow(prefix)) {
-            whole = whole.withEncodedSlashesAsSeparators();
+        if (!fullPath.hasPrefix(prefix)) {
+            fullPath = fullPath.withEncodedSlashesAsSeparators();
         }
-        if (!whole.isBelow(prefix)) {
-            return OUTSIDE_PREFIX + "/" + routable(whole.decoded().replaceFirst("^/", ""));
+        if (!fullPath.hasPrefix(prefix)) {
+            return OUTSIDE_PREFIX + "/" + escapeForRouting(fullPath.decoded().replaceFirst("^/", ""));
         }
-        RequestPath below = whole.withoutPrefix(prefix).withoutLeadingSlashes();
-        path = Optional.of(below);
-        return below.decoded().isEmpty()
+        RequestPath relativePath = fullPath.withoutPrefix(prefix).collapseLeadingSlashes();
+        path = Optional.of(relativePath);
+        return relativePath.decoded().isEmpty()
                 ? OUTSIDE_PREFIX
-                : routable(below.withEncodedSlashesAsSeparators().decoded());
+                : escapeForRouting(relativePath.withEncodedSlashesAsSeparators().decoded());
     }
 
     /** Escapes the characters of a decoded path that are special to Jetty or to Javalin's route patterns. */
-    public static String routable(String path) {
-        StringBuilder routable = new StringBuilder(path.length());
+    public static String escapeForRouting(String path) {
+        StringBuilder escaped = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);
             boolean beginsComponent = i > 0 && path.charAt(i - 1) == '/';
             boolean isPlain =
                     c < 128 && (Character.isLetterOrDigit(c) || (beginsComponent ? "-_@" : "-_@./").indexOf(c) >= 0);
             if (isPlain) {
-                routable.append(c);
+                escaped.append(c);
             } else {
-                routable.append('~').append(Integer.toHexString(c)).append('~');
+                escaped.append('~').append(Integer.toHexString(c)).append('~');
             }
         }
-        return routable.toString();
+        return escaped.toString();
     }
 
     @Override
@@ -136,11 +136,11 @@ return method.equals("HEAD") ? "GET" : "OTHER";
      * character as data, because a request line has no fragment.
      */
     String rawPath() {
-        HttpURI sent = getWrapped().getHttpURI();
-        String raw = Objects.requireNonNullElse(sent.getPath(), "");
-        return sent.getFragment() == null || sent.getQuery() != null
+        HttpURI originalUri = getWrapped().getHttpURI();
+        String raw = Objects.requireNonNullElse(originalUri.getPath(), "");
+        return originalUri.getFragment() == null || originalUri.getQuery() != null
                 ? raw
-                : raw + "#" + sent.getFragment().split("\\?", 2)[0];
+                : raw + "#" + originalUri.getFragment().split("\\?", 2)[0];
     }
 
     String prefix() {
@@ -151,7 +151,7 @@ return method.equals("HEAD") ? "GET" : "OTHER";
         return path;
     }
 
-    Optional<RequestException> malformed() {
-        return malformed;
+    Optional<RequestException> pathError() {
+        return pathError;
     }
 }

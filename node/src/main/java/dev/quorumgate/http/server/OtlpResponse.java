@@ -14,7 +14,7 @@ import org.eclipse.jetty.http.HttpStatus;
 /** Sends responses to OpenTelemetry exporters, in the encoding of the request. */
 public final class OtlpResponse {
     /** The OTLP base paths: the standard path, and the path that Prometheus uses. */
-    public static final List<String> BASES = List.of("/v1/", "/api/v1/otlp/v1/");
+    public static final List<String> BASE_PATHS = List.of("/v1/", "/api/v1/otlp/v1/");
 
     /**
      * The status codes of temporary failures that SDKs do not retry. They are sent as 503, so that SDKs keep their
@@ -30,27 +30,27 @@ public final class OtlpResponse {
         return OtlpEncoding.of(Requests.header(ctx, Header.CONTENT_TYPE));
     }
 
-    static boolean isExpected(Context ctx) {
-        return encodingOf(ctx).isPresent() && BASES.stream().anyMatch(ctx.path()::startsWith);
+    static boolean isOtlpRequest(Context ctx) {
+        return encodingOf(ctx).isPresent() && BASE_PATHS.stream().anyMatch(ctx.path()::startsWith);
     }
 
     public static void send(Context ctx, int status, Message response) {
         OtlpEncoding encoding = encodingOf(ctx).orElseThrow();
-        PlainResponse.bytes(ctx, status, encoding.contentType(), encoding.write(response));
+        PlainResponse.sendBytes(ctx, status, encoding.contentType(), encoding.encodeResponse(response));
     }
 
     /**
      * Sends an OTLP error response. {@code Retry-After} is one second, because a longer delay would exceed the deadline
      * of some SDKs.
      */
-    static void refuse(Context ctx, int status, String text) {
-        int sent = NOT_RETRIED.contains(status) ? HttpStatus.SERVICE_UNAVAILABLE_503 : status;
-        if (sent == HttpStatus.SERVICE_UNAVAILABLE_503 || sent == HttpStatus.TOO_MANY_REQUESTS_429) {
+    static void sendError(Context ctx, int status, String message) {
+        int otlpStatus = NOT_RETRIED.contains(status) ? HttpStatus.SERVICE_UNAVAILABLE_503 : status;
+        if (otlpStatus == HttpStatus.SERVICE_UNAVAILABLE_503 || otlpStatus == HttpStatus.TOO_MANY_REQUESTS_429) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         send(
                 ctx,
-                sent,
-                Status.newBuilder().setMessage(ControlCharacters.escape(text)).build());
+                otlpStatus,
+                Status.newBuilder().setMessage(ControlCharacters.escape(message)).build());
     }
 }

@@ -24,25 +24,25 @@ import org.eclipse.jetty.util.Callback;
 public final class PlainResponse {
     public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
-    private static final int ABORT_SECONDS = 1;
+    private static final int ABORT_TIMEOUT_SECONDS = 1;
 
     private PlainResponse() {}
 
     /** An action that writes all or part of a response. */
-    public interface Writing {
+    public interface WriteAction {
         void run() throws IOException;
     }
 
     /** Runs a write action and wraps any {@link IOException} in an unchecked exception, for use in callbacks. */
-    public static void unchecked(Writing writing) {
+    public static void runUnchecked(WriteAction action) {
         try {
-            writing.run();
+            action.run();
         } catch (IOException e) {
             throw new UncheckedIOException("the client is not reading the response", e);
         }
     }
 
-    public static void empty(Context ctx, int status) {
+    public static void sendEmpty(Context ctx, int status) {
         ctx.status(status);
         ctx.res().setContentType(null);
         ctx.res().setContentLength(0);
@@ -52,15 +52,15 @@ public final class PlainResponse {
      * Sends a fully buffered body. Avoids {@link Context#result}, which blocks on the client if the body exceeds the
      * buffer.
      */
-    public static void bytes(Context ctx, int status, String contentType, byte[] body) {
+    public static void sendBytes(Context ctx, int status, String contentType, byte[] body) {
         ctx.status(status);
-        contentType(ctx, contentType);
+        setContentType(ctx, contentType);
         ctx.res().setBufferSize(body.length + 1);
-        unchecked(() -> ctx.res().getOutputStream().write(body));
+        runUnchecked(() -> ctx.res().getOutputStream().write(body));
     }
 
     /** Sets the {@code Content-Type} header verbatim, bypassing the servlet API's normalization. */
-    public static void contentType(Context ctx, String type) {
+    public static void setContentType(Context ctx, String type) {
         ServletContextResponse.getServletContextResponse(ctx.res())
                 .getWrapped()
                 .getHeaders()
@@ -68,14 +68,14 @@ public final class PlainResponse {
     }
 
     /** Sends a plain text body, without appending a newline. */
-    public static void text(Context ctx, int status, String text) {
-        bytes(ctx, status, PLAIN_TEXT, text.getBytes(StandardCharsets.UTF_8));
+    public static void sendText(Context ctx, int status, String text) {
+        sendBytes(ctx, status, PLAIN_TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sends an error message followed by a newline, like Go's {@code http.Error}. */
-    public static void error(Context ctx, int status, String text) {
+    public static void sendError(Context ctx, int status, String message) {
         ctx.header("X-Content-Type-Options", "nosniff");
-        text(ctx, status, ControlCharacters.escape(text) + "\n");
+        sendText(ctx, status, ControlCharacters.escape(message) + "\n");
     }
 
     /** Flushes and completes the response asynchronously. */
@@ -102,7 +102,7 @@ public final class PlainResponse {
                 Callback.Completable sent = new Callback.Completable();
                 stream.reset(new ResetFrame(id, ErrorCode.INTERNAL_ERROR.code), sent);
                 // A client that has stopped reading never receives the reset, and the write would stay blocked.
-                Futures.whenDone(sent.orTimeout(ABORT_SECONDS, TimeUnit.SECONDS), (done, failure) -> {
+                Futures.whenDone(sent.orTimeout(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS), (done, failure) -> {
                     if (failure instanceof TimeoutException) {
                         connection.getEndPoint().close();
                     }

@@ -19,15 +19,15 @@ final class PlainTextErrorHandler {
         int code = response.getStatus();
         String status = code + " " + HttpStatus.getMessage(code);
         Object message = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
-        String text =
-                message == null || status.endsWith(message.toString()) ? status + hint(code) : status + ": " + message;
+        String body =
+                message == null || status.endsWith(message.toString()) ? status + hintForStatus(code) : status + ": " + message;
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, PlainResponse.PLAIN_TEXT);
         response.getHeaders().put("X-Content-Type-Options", "nosniff");
-        Content.Sink.write(response, true, text + "\n", callback);
+        Content.Sink.write(response, true, body + "\n", callback);
     }
 
     /** Returns an explanation to append to Jetty's bare status line, or an empty string if the status needs none. */
-    private static String hint(int code) {
+    private static String hintForStatus(int code) {
         return switch (code) {
             case HttpStatus.BAD_REQUEST_400 ->
                 ": the request line or the length of the body is invalid; in a path, "

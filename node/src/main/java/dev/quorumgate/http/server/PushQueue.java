@@ -30,7 +30,7 @@ public final class PushQueue {
      * The maximum number of requests that hold a permit. More concurrency would only make each Raft log entry take
      * longer.
      */
-    private static final int UNDER_WAY_MAX = 512;
+    private static final int IN_FLIGHT_MAX = 512;
 
     /** The fixed memory overhead of a request in Jetty, Javalin and this queue. */
     private static final long REQUEST_BYTES = 12 << 10;
@@ -41,28 +41,28 @@ public final class PushQueue {
      */
     private static final int BYTES_PER_BODY_BYTE = 4;
 
-    private static final int USUAL_COMPRESSION = 10;
+    private static final int TYPICAL_COMPRESSION_RATIO = 10;
 
     /**
      * The number of large requests needed to exhaust the budget and delay small requests. The parser and command limits
      * bound their actual memory.
      */
-    private static final int LARGE_AT_ONCE = 4;
+    private static final int CONCURRENT_LARGE_REQUESTS = 4;
 
     private final long bytesMax;
     private final int waitingMax;
-    private final Queue<QueueTicket> ready = new PriorityQueue<>(Comparator.comparingLong(QueueTicket::arrival));
+    private final Queue<QueueTicket> ready = new PriorityQueue<>(Comparator.comparingLong(QueueTicket::sequenceNumber));
 
     /**
      * The tickets that may be evicted because their clients have not yet sent expected data, oldest first. Each future
      * completes when the data arrives.
      */
-    private final Map<QueueTicket, CompletableFuture<?>> silent = new LinkedHashMap<>();
+    private final Map<QueueTicket, CompletableFuture<?>> evictable = new LinkedHashMap<>();
 
-    private long arrivals;
+    private long nextSequenceNumber;
     private int waiting;
     private long bufferedBytes;
-    private int underWay;
+    private int inFlight;
     private long usedBytes;
 
     /**
@@ -88,27 +88,27 @@ public final class PushQueue {
     }
 
     /** Returns the estimated memory that a request uses while it is parsed and stored. */
-    long bytesFor(long bodyBytes, boolean isCompressed) {
-        long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? USUAL_COMPRESSION : 1);
-        return REQUEST_BYTES + Math.min(estimate, bytesMax / LARGE_AT_ONCE);
+    long estimateMemory(long bodyBytes, boolean isCompressed) {
+        long estimate = BYTES_PER_BODY_BYTE * bodyBytes * (isCompressed ? TYPICAL_COMPRESSION_RATIO : 1);
+        return REQUEST_BYTES + Math.min(estimate, bytesMax / CONCURRENT_LARGE_REQUESTS);
     }
 
     /**
      * Changes a ticket's state and estimated memory. Only this method counts tickets, so the counters always match the
      * ticket states.
      */
-    synchronized void move(QueueTicket ticket, State state, long bytes) {
+    synchronized void transition(QueueTicket ticket, State state, long bytes) {
         if (ticket.state().isWaiting()) {
             waiting--;
         } else if (ticket.state() == State.RUNNING) {
-            underWay--;
-            usedBytes -= ticket.bytes();
+            inFlight--;
+            usedBytes -= ticket.estimatedBytes();
         }
-        ticket.set(state, bytes);
+        ticket.setState(state, bytes);
         if (state.isWaiting()) {
             waiting++;
         } else if (state == State.RUNNING) {
-            underWay++;
+            inFlight++;
             usedBytes += bytes;
         }
         if (state == State.QUEUED) {
@@ -118,8 +118,8 @@ public final class PushQueue {
         }
     }
 
-    synchronized long nextArrival() {
-        return arrivals++;
+    synchronized long nextSequenceNumber() {
+        return nextSequenceNumber++;
     }
 
     synchronized boolean isFull() {
@@ -142,13 +142,13 @@ public final class PushQueue {
         return fits;
     }
 
-    void markSilentUntil(QueueTicket ticket, CompletableFuture<?> heard) {
+    void markEvictableUntil(QueueTicket ticket, CompletableFuture<?> dataReceived) {
         synchronized (this) {
-            silent.put(ticket, heard);
+            evictable.put(ticket, dataReceived);
         }
-        Futures.whenDone(heard, (done, failure) -> {
+        Futures.whenDone(dataReceived, (done, failure) -> {
             synchronized (this) {
-                silent.remove(ticket, heard);
+                evictable.remove(ticket, dataReceived);
             }
         });
     }
@@ -157,26 +157,26 @@ public final class PushQueue {
      * Evicts requests whose clients are inactive until {@code attempt} succeeds, and returns whether it succeeded.
      * Attempts run under the lock, and evicted requests are rejected outside it.
      */
-    boolean displaceSilentUntil(BooleanSupplier attempt) {
+    boolean evictInactiveUntil(BooleanSupplier attempt) {
         while (true) {
             CompletableFuture<?> oldest;
             synchronized (this) {
                 boolean fits = attempt.getAsBoolean();
-                if (fits || silent.isEmpty()) {
+                if (fits || evictable.isEmpty()) {
                     return fits;
                 }
-                Iterator<CompletableFuture<?>> all = silent.values().iterator();
-                oldest = all.next();
-                all.remove();
+                Iterator<CompletableFuture<?>> iterator = evictable.values().iterator();
+                oldest = iterator.next();
+                iterator.remove();
             }
-            oldest.completeExceptionally(full(waiting()));
+            oldest.completeExceptionally(queueFullError(waitingCount()));
         }
     }
 
-    static RequestException full(int others) {
+    static RequestException queueFullError(int waitingCount) {
         return new RequestException(
                 RefusalReason.UNAVAILABLE,
-                others + " other pushes are waiting on this node; nothing was stored, try again soon");
+                waitingCount + " other pushes are waiting on this node; nothing was stored, try again soon");
     }
 
     /** Grants a permit to the oldest queued ticket, if the limits allow. The caller must not hold the lock. */
@@ -186,13 +186,13 @@ public final class PushQueue {
             next = ready.peek();
             if (next == null
                     || isStarting
-                    || underWay >= UNDER_WAY_MAX
-                    || (underWay > 0 && usedBytes + next.bytes() > bytesMax)) {
+                    || inFlight >= IN_FLIGHT_MAX
+                    || (inFlight > 0 && usedBytes + next.estimatedBytes() > bytesMax)) {
                 return;
             }
             ready.remove();
             isStarting = true;
-            move(next, next.stateInTurn(), next.bytes());
+            transition(next, next.stateAfterDispatch(), next.estimatedBytes());
         }
         next.executor().execute(() -> start(next));
     }
@@ -212,15 +212,15 @@ public final class PushQueue {
      */
     synchronized boolean isIdle() {
         return waiting == 0
-                && underWay == 0
+                && inFlight == 0
                 && usedBytes == 0
                 && bufferedBytes == 0
                 && ready.isEmpty()
-                && silent.isEmpty();
+                && evictable.isEmpty();
     }
 
     /** Returns the number of requests that are waiting for a permit. */
-    public synchronized int waiting() {
+    public synchronized int waitingCount() {
         return waiting;
     }
 

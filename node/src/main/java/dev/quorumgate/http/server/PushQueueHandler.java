@@ -18,39 +18,39 @@ import org.eclipse.jetty.util.Callback;
  * Javalin immediately. Expects a {@link NormalizedRequest}.
  */
 public final class PushQueueHandler extends Handler.Wrapper {
-    private static final String TICKET = QueueTicket.class.getName();
+    private static final String TICKET_ATTRIBUTE = QueueTicket.class.getName();
 
     private final PushQueue queue;
     private final RequestBodies bodies;
-    private final Function<Request, CompletableFuture<Boolean>> admission;
+    private final Function<Request, CompletableFuture<Boolean>> authenticator;
 
     /**
      * Creates the handler.
      *
-     * @param admission authenticates a request before it enters Javalin, so that waiting for the password check also
+     * @param authenticator authenticates a request before it enters Javalin, so that waiting for the password check also
      *     uses little memory
      */
-    public PushQueueHandler(ServerLimits limits, Function<Request, CompletableFuture<Boolean>> admission) {
+    public PushQueueHandler(ServerLimits limits, Function<Request, CompletableFuture<Boolean>> authenticator) {
         this.queue = limits.pushes();
         this.bodies = limits.bodies();
-        this.admission = admission;
+        this.authenticator = authenticator;
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
-        if (!writes(request)) {
+        if (!isWriteRequest(request)) {
             return super.handle(request, response, callback);
         }
         QueueTicket ticket = queue.newTicket(
                 bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
-        ticket.announce(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
+        ticket.declareBody(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
         // A queued request is not idle. Jetty would time it out, during shutdown after only half a second.
         request.addIdleTimeoutListener(timeout -> false);
-        request.setAttribute(TICKET, ticket);
+        request.setAttribute(TICKET_ATTRIBUTE, ticket);
         ticket.enqueue(
-                admission.apply(request),
-                () -> makeRoom(request, ticket),
+                authenticator.apply(request),
+                () -> reserveBodyMemory(request, ticket),
                 () -> handleNow(request, response, Callback.from(ticket::close, callback)));
         return true;
     }
@@ -59,15 +59,15 @@ public final class PushQueueHandler extends Handler.Wrapper {
      * Reserves the initial memory for a request body. With HTTP/2, the first bytes of a paused body are buffered on the
      * heap rather than in the socket, so they are charged to the queue.
      */
-    private CompletableFuture<Boolean> makeRoom(Request request, QueueTicket ticket) {
-        CompletableFuture<Boolean> room = bodies.makeRoom(request, ticket).thenApply(granted -> true);
-        if (!room.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
-            ticket.buffer(ServerLimits.STREAM_WINDOW_BYTES);
+    private CompletableFuture<Boolean> reserveBodyMemory(Request request, QueueTicket ticket) {
+        CompletableFuture<Boolean> reserved = bodies.reserveInitialMemory(request, ticket).thenApply(granted -> true);
+        if (!reserved.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
+            ticket.reserveBuffer(ServerLimits.STREAM_WINDOW_BYTES);
         }
-        return room;
+        return reserved;
     }
 
-    private static boolean writes(Request request) {
+    private static boolean isWriteRequest(Request request) {
         String path = request.getHttpURI().getPath();
         return switch (request.getMethod()) {
             case "PUT", "POST", "DELETE" -> !path.startsWith("/-/");
@@ -90,19 +90,19 @@ public final class PushQueueHandler extends Handler.Wrapper {
      * Rejects a DELETE request that found the queue full. A push is instead rejected when its body is read, so that it
      * counts as a refused push.
      */
-    public static void refuseDeletionWithoutTurn(Context ctx) {
+    public static void rejectDeleteIfQueueFull(Context ctx) {
         if (ctx.method().equals(HandlerType.DELETE)) {
-            ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::requireTurn);
+            ticketOf(Requests.originalRequest(ctx)).ifPresent(QueueTicket::throwIfRejected);
         }
     }
 
     /** Closes a request's queue ticket. Call this before sending the response, which the client may be slow to read. */
     public static void closeTicket(Context ctx) {
-        ticketOf(Requests.sent(ctx)).ifPresent(QueueTicket::close);
+        ticketOf(Requests.originalRequest(ctx)).ifPresent(QueueTicket::close);
     }
 
     /** Returns a request's queue ticket, or empty for a read request. */
     static Optional<QueueTicket> ticketOf(Request request) {
-        return Optional.ofNullable((QueueTicket) request.getAttribute(TICKET));
+        return Optional.ofNullable((QueueTicket) request.getAttribute(TICKET_ATTRIBUTE));
     }
 }

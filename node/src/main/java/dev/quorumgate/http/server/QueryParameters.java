@@ -13,16 +13,16 @@ public final class QueryParameters {
     /**
      * Parses the query parameters of a request.
      *
-     * @param known the names of the allowed parameters
+     * @param allowedNames the names of the allowed parameters
      * @throws InvalidParameterException if the query contains any other parameter
      */
-    public static Parameters of(Context ctx, String... known) throws InvalidParameterException {
-        return Parameters.of(all(ctx), known);
+    public static Parameters of(Context ctx, String... allowedNames) throws InvalidParameterException {
+        return Parameters.of(parseAll(ctx), allowedNames);
     }
 
     /** Returns all query parameters, without validating their names. */
-    public static Map<String, List<String>> all(Context ctx) {
+    public static Map<String, List<String>> parseAll(Context ctx) {
         String query = ctx.queryString();
-        return QueryString.parameters(query == null ? "" : query);
+        return QueryString.parse(query == null ? "" : query);
     }
 }

@@ -17,34 +17,34 @@ public final class QueryString {
      *
      * @param query the query string, which may be empty
      */
-    public static List<String> values(String query, String name) {
+    public static List<String> parseValues(String query, String name) {
         List<String> values = new ArrayList<>();
         for (String parameter : query.split("&", -1)) {
-            int equals = parameter.indexOf('=');
-            if (decoded(equals < 0 ? parameter : parameter.substring(0, equals)).equals(name)) {
-                values.add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
+            int equalsIndex = parameter.indexOf('=');
+            if (decodeLeniently(equalsIndex < 0 ? parameter : parameter.substring(0, equalsIndex)).equals(name)) {
+                values.add(equalsIndex < 0 ? "" : decodeLeniently(parameter.substring(equalsIndex + 1)));
             }
         }
         return values;
     }
 
     /** Returns all query parameters by name, each with its values in order. */
-    public static SortedMap<String, List<String>> parameters(String query) {
+    public static SortedMap<String, List<String>> parse(String query) {
         SortedMap<String, List<String>> parameters = new TreeMap<>();
         for (String parameter : query.split("&", -1)) {
-            int equals = parameter.indexOf('=');
+            int equalsIndex = parameter.indexOf('=');
             if (!parameter.isEmpty()) {
                 parameters
                         .computeIfAbsent(
-                                decoded(equals < 0 ? parameter : parameter.substring(0, equals)),
+                                decodeLeniently(equalsIndex < 0 ? parameter : parameter.substring(0, equalsIndex)),
                                 name -> new ArrayList<>())
-                        .add(equals < 0 ? "" : decoded(parameter.substring(equals + 1)));
+                        .add(equalsIndex < 0 ? "" : decodeLeniently(parameter.substring(equalsIndex + 1)));
             }
         }
         return parameters;
     }
 
-    private static String decoded(String text) {
+    private static String decodeLeniently(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

@@ -24,10 +24,10 @@ public final class QueueTicket {
      * The largest declared body length that is charged in advance. A larger body is charged after it arrives, so that a
      * client cannot delay others merely by declaring a length.
      */
-    private static final long ANNOUNCED_MAX = 64 << 10;
+    private static final long PRECHARGED_BYTES_MAX = 64 << 10;
 
     /**
-     * The lifecycle state of a ticket, which determines how the queue counts it. Only {@link PushQueue#move} changes
+     * The lifecycle state of a ticket, which determines how the queue counts it. Only {@link PushQueue#transition} changes
      * the state.
      */
     enum State {
@@ -57,63 +57,63 @@ public final class QueueTicket {
     }
 
     private final PushQueue queue;
-    private final BodyMemoryBudget.Reservation body;
+    private final BodyMemoryBudget.Reservation bodyReservation;
     private final Executor executor;
 
     private State state = State.NEW;
-    private boolean isRefused;
+    private boolean isRejected;
     private boolean isClosed;
 
     /** The estimated memory of the request while it holds a permit. */
-    private long bytes;
+    private long estimatedBytes;
 
     private long bufferedBytes;
     private boolean isCompressed;
 
     /** The request's position in arrival order. */
-    private long arrival;
+    private long sequenceNumber;
 
-    private Runnable onTurn = () -> {};
+    private Runnable onPermit = () -> {};
     private long queuedAtNanos;
-    private Duration waited = Duration.ZERO;
+    private Duration queueTime = Duration.ZERO;
 
-    QueueTicket(PushQueue queue, BodyMemoryBudget.Reservation body, Executor executor) {
+    QueueTicket(PushQueue queue, BodyMemoryBudget.Reservation bodyReservation, Executor executor) {
         this.queue = queue;
-        this.body = body;
+        this.bodyReservation = bodyReservation;
         this.executor = executor;
     }
 
     /**
      * Estimates the request's memory from its declared body. Must be called before the ticket is {@link State#QUEUED}.
      *
-     * @param announcedBytes the declared body length, or a negative value if unknown
+     * @param declaredLength the declared body length, or a negative value if unknown
      */
-    public void announce(long announcedBytes, boolean isCompressed) {
+    public void declareBody(long declaredLength, boolean isCompressed) {
         this.isCompressed = isCompressed;
-        this.bytes = queue.bytesFor(announcedBytes > ANNOUNCED_MAX ? 0 : Math.max(0, announcedBytes), isCompressed);
+        this.estimatedBytes = queue.estimateMemory(declaredLength > PRECHARGED_BYTES_MAX ? 0 : Math.max(0, declaredLength), isCompressed);
     }
 
     /**
      * Queues the request, and runs {@code handler} once the request has a permit. If the request will be rejected, the
      * handler runs without a permit.
      *
-     * @param isAdmitted completes with whether the client was authenticated
-     * @param makeRoom reserves body memory after authentication; its future completes with true when the body may be
+     * @param isAuthenticated completes with whether the client was authenticated
+     * @param reserveMemory reserves body memory after authentication; its future completes with true when the body may be
      *     read, or with false if the body will not be read
      */
     public void enqueue(
-            CompletableFuture<Boolean> isAdmitted, Supplier<CompletableFuture<Boolean>> makeRoom, Runnable handler) {
-        if (!queue.displaceSilentUntil(this::tryToTakeSlot)) {
-            isRefused = true;
+            CompletableFuture<Boolean> isAuthenticated, Supplier<CompletableFuture<Boolean>> reserveMemory, Runnable handler) {
+        if (!queue.evictInactiveUntil(this::tryToTakeSlot)) {
+            isRejected = true;
             moveTo(State.UNCOUNTED);
             handler.run();
             return;
         }
-        CompletableFuture<Boolean> needsTurn =
-                isAdmitted.thenCompose(admitted -> admitted ? makeRoom.get() : isAdmitted);
-        Futures.whenDone(needsTurn, (needed, failure) -> {
+        CompletableFuture<Boolean> needsPermit =
+                isAuthenticated.thenCompose(authenticated -> authenticated ? reserveMemory.get() : isAuthenticated);
+        Futures.whenDone(needsPermit, (needed, failure) -> {
             if (Boolean.TRUE.equals(needed)) {
-                awaitTurn(bytes, handler);
+                queueForPermit(estimatedBytes, handler);
             } else {
                 moveTo(State.UNCOUNTED);
                 executor.execute(handler);
@@ -122,7 +122,7 @@ public final class QueueTicket {
     }
 
     private boolean tryToTakeSlot() {
-        arrival = queue.nextArrival();
+        sequenceNumber = queue.nextSequenceNumber();
         if (queue.isFull()) {
             return false;
         }
@@ -134,8 +134,8 @@ public final class QueueTicket {
      * Allows other requests to take this ticket's queue slot until the given future reports data from the client. If
      * the ticket is evicted, the future fails with {@link RequestException}.
      */
-    public void offerUntil(CompletableFuture<?> heard) {
-        queue.markSilentUntil(this, heard);
+    public void markEvictableUntil(CompletableFuture<?> dataReceived) {
+        queue.markEvictableUntil(this, dataReceived);
     }
 
     /**
@@ -144,28 +144,28 @@ public final class QueueTicket {
      *
      * @throws RequestException if too few slots are free
      */
-    public void buffer(long earlyBytes) {
+    public void reserveBuffer(long earlyBytes) {
         if (earlyBytes <= ServerLimits.Connections.PLAIN_BYTES) {
             return; // covered by the ticket's own slot
         }
-        if (!queue.displaceSilentUntil(() -> queue.tryToBuffer(earlyBytes))) {
-            isRefused = true;
-            throw PushQueue.full(queue.waiting() - 1);
+        if (!queue.evictInactiveUntil(() -> queue.tryToBuffer(earlyBytes))) {
+            isRejected = true;
+            throw PushQueue.queueFullError(queue.waitingCount() - 1);
         }
         bufferedBytes = earlyBytes;
     }
 
     /** Throws {@link RequestException} if the request was rejected because the queue was full. */
-    public void requireTurn() {
-        if (isRefused) {
-            throw PushQueue.full(queue.waitingMax());
+    public void throwIfRejected() {
+        if (isRejected) {
+            throw PushQueue.queueFullError(queue.waitingMax());
         }
     }
 
     /** Releases the permit, so that other requests can run while this request waits for its client. */
-    public void yieldTurn() {
+    public void yieldPermit() {
         synchronized (queue) {
-            endTurn();
+            releasePermit();
         }
         queue.startNext();
     }
@@ -176,26 +176,26 @@ public final class QueueTicket {
      * so that bodies are read no faster than they are stored.
      */
     public CompletableFuture<Void> resume(int bodyBytes) {
-        long realBytes = queue.bytesFor(bodyBytes, isCompressed);
+        long actualBytes = queue.estimateMemory(bodyBytes, isCompressed);
         boolean runsNow;
         synchronized (queue) {
             // Tiny bodies are never paused, so this body's memory must be released for the next one.
-            runsNow = state == State.RUNNING || bodyBytes <= RequestBodies.BRIEF_MAX;
+            runsNow = state == State.RUNNING || bodyBytes <= RequestBodies.TINY_BODY_BYTES_MAX;
             if (runsNow) {
-                queue.move(this, stateInTurn(), realBytes);
+                queue.transition(this, stateAfterDispatch(), actualBytes);
             }
         }
-        CompletableFuture<Void> turn = new CompletableFuture<>();
+        CompletableFuture<Void> permit = new CompletableFuture<>();
         Runnable proceed = () -> {
-            body.close();
-            turn.complete(null);
+            bodyReservation.close();
+            permit.complete(null);
         };
         if (runsNow) {
             proceed.run();
         } else {
-            awaitTurn(realBytes, proceed);
+            queueForPermit(actualBytes, proceed);
         }
-        return turn;
+        return permit;
     }
 
     /**
@@ -205,41 +205,41 @@ public final class QueueTicket {
     public void close() {
         synchronized (queue) {
             isClosed = true;
-            endTurn();
+            releasePermit();
         }
-        body.close();
+        bodyReservation.close();
         queue.startNext();
     }
 
-    public Client.Waited waited() {
-        return new Client.Waited(waited, Duration.ofNanos(body.pausedNanos()));
+    public Client.WaitTimes waitTimes() {
+        return new Client.WaitTimes(queueTime, Duration.ofNanos(bodyReservation.pausedNanos()));
     }
 
-    BodyMemoryBudget.Reservation body() {
-        return body;
+    BodyMemoryBudget.Reservation bodyReservation() {
+        return bodyReservation;
     }
 
     Executor executor() {
         return executor;
     }
 
-    private void awaitTurn(long turnBytes, Runnable action) {
+    private void queueForPermit(long permitBytes, Runnable action) {
         synchronized (queue) {
-            onTurn = action;
+            onPermit = action;
             queuedAtNanos = System.nanoTime();
-            queue.move(this, State.QUEUED, turnBytes);
+            queue.transition(this, State.QUEUED, permitBytes);
         }
         queue.startNext();
     }
 
-    private void endTurn() {
+    private void releasePermit() {
         if (state == State.RUNNING) {
             moveTo(State.UNCOUNTED);
         }
     }
 
     private void moveTo(State next) {
-        queue.move(this, next, bytes);
+        queue.transition(this, next, estimatedBytes);
     }
 
     // The queue calls the following methods while it holds its lock.
@@ -248,28 +248,28 @@ public final class QueueTicket {
         return state;
     }
 
-    long bytes() {
-        return bytes;
+    long estimatedBytes() {
+        return estimatedBytes;
     }
 
-    long arrival() {
-        return arrival;
+    long sequenceNumber() {
+        return sequenceNumber;
     }
 
-    void set(State state, long bytes) {
+    void setState(State state, long estimatedBytes) {
         this.state = state;
-        this.bytes = bytes;
+        this.estimatedBytes = estimatedBytes;
     }
 
     /**
      * Returns the state that the ticket enters when it is dispatched. A closed ticket runs without a permit, because
      * nothing would release the permit.
      */
-    State stateInTurn() {
+    State stateAfterDispatch() {
         return isClosed ? State.UNCOUNTED : State.RUNNING;
     }
 
-    /** Resets the number of bytes reserved by {@link #buffer}, and returns the previous value. */
+    /** Resets the number of bytes reserved by {@link #reserveBuffer}, and returns the previous value. */
     long releaseBuffer() {
         long released = bufferedBytes;
         bufferedBytes = 0;
@@ -278,7 +278,7 @@ public final class QueueTicket {
 
     /** Records the time spent in the queue, and returns the action to run now that the request has a permit. */
     Runnable endWait() {
-        waited = waited.plusNanos(System.nanoTime() - queuedAtNanos);
-        return onTurn;
+        queueTime = queueTime.plusNanos(System.nanoTime() - queuedAtNanos);
+        return onPermit;
     }
 }

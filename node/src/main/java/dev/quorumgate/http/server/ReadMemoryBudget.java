@@ -36,10 +36,10 @@ public final class ReadMemoryBudget {
     private final long oldViewBytesMax;
 
     /** The in-flight responses, each with a latch that opens when the response terminates. */
-    private final Map<HeldView, CountDownLatch> responses = new ConcurrentHashMap<>();
+    private final Map<RetainedView, CountDownLatch> responses = new ConcurrentHashMap<>();
 
     /** An action that sends a response. */
-    public interface Sending {
+    public interface SendAction {
         void run() throws IOException;
     }
 
@@ -49,18 +49,18 @@ public final class ReadMemoryBudget {
      * @param release makes the reader drop the view soon; called from another thread, possibly after the reader has
      *     finished
      */
-    public record HeldView(StateView view, Runnable release) {}
+    public record RetainedView(StateView view, Runnable release) {}
 
     /** An outdated state view, with the estimated size of the data that has been replaced since. */
     private record OldView(WeakReference<StateView> view, long replacedBytes) {
-        long keptBytes() {
+        long retainedBytes() {
             return view.refersTo(null) ? 0 : replacedBytes;
         }
     }
 
-    public ReadMemoryBudget(HeapBudgets plan) {
-        this.cache = new ScrapeCache(plan.bytesOf(HeapBudgets.Part.SCRAPE_CACHE));
-        this.oldViewBytesMax = plan.bytesOf(HeapBudgets.Part.OLD_VIEWS);
+    public ReadMemoryBudget(HeapBudgets budgets) {
+        this.cache = new ScrapeCache(budgets.budgetOf(HeapBudgets.Component.SCRAPE_CACHE));
+        this.oldViewBytesMax = budgets.budgetOf(HeapBudgets.Component.OLD_VIEWS);
     }
 
     public ScrapeCache cache() {
@@ -72,61 +72,61 @@ public final class ReadMemoryBudget {
      *
      * @param abort makes the send fail; called if the view's memory is needed
      */
-    public void hold(StateView view, Runnable abort, Sending sending) throws IOException {
-        HeldView response = new HeldView(view, abort);
-        CountDownLatch ended = new CountDownLatch(1);
-        responses.put(response, ended);
+    public void runRetainingView(StateView view, Runnable abort, SendAction action) throws IOException {
+        RetainedView response = new RetainedView(view, abort);
+        CountDownLatch completion = new CountDownLatch(1);
+        responses.put(response, completion);
         try {
-            sending.run();
+            action.run();
         } finally {
             responses.remove(response);
-            ended.countDown();
+            completion.countDown();
         }
     }
 
     /**
      * Clears the scrape cache, and releases the oldest state views until the remaining views fit their budget.
      *
-     * @param others the views retained by readers other than responses
+     * @param otherViews the views retained by readers other than responses
      * @return a supplier of the estimated memory that readers retained at the latest full GC. A released view counts
      *     until it is collected, because the thread of an aborted response still references it briefly
      */
-    public LongSupplier giveWay(StateView latest, List<HeldView> others) {
-        cache.giveWay();
-        List<HeldView> newestFirst = Stream.concat(responses.keySet().stream(), others.stream())
+    public LongSupplier releaseMemory(StateView latest, List<RetainedView> otherViews) {
+        cache.clearAndSuspend();
+        List<RetainedView> newestFirst = Stream.concat(responses.keySet().stream(), otherViews.stream())
                 .sorted(Comparator.comparingLong(each -> -each.view.position().appliedIndex()))
                 .toList();
         long deadline = System.nanoTime() + ABORT_TIMEOUT.toNanos();
         List<OldView> views = new ArrayList<>();
-        long replaced = 0;
+        long replacedBytes = 0;
         StateView newer = latest;
-        for (HeldView held : newestFirst) {
-            replaced += RetainedSizeEstimator.between(held.view, newer);
-            newer = held.view;
-            views.add(new OldView(new WeakReference<>(held.view), replaced));
-            if (replaced > oldViewBytesMax) {
-                release(held, deadline);
+        for (RetainedView retained : newestFirst) {
+            replacedBytes += RetainedSizeEstimator.estimateBytes(retained.view, newer);
+            newer = retained.view;
+            views.add(new OldView(new WeakReference<>(retained.view), replacedBytes));
+            if (replacedBytes > oldViewBytesMax) {
+                release(retained, deadline);
             }
         }
         return () ->
-                views.stream().mapToLong(OldView::keptBytes).max().orElse(0) + (long) RESPONSE_BYTES * responses.size();
+                views.stream().mapToLong(OldView::retainedBytes).max().orElse(0) + (long) RESPONSE_BYTES * responses.size();
     }
 
     /**
      * Releases a state view and waits for its response to terminate, so that the next GC is likely to free the view.
      */
-    private void release(HeldView held, long deadlineNanos) {
-        CountDownLatch ended = responses.get(held);
-        held.release.run();
-        if (ended == null) {
+    private void release(RetainedView retained, long deadlineNanos) {
+        CountDownLatch completion = responses.get(retained);
+        retained.release.run();
+        if (completion == null) {
             return;
         }
         logger.atWarn()
-                .addKeyValue("index", held.view.position().appliedIndex())
+                .addKeyValue("index", retained.view.position().appliedIndex())
                 .log(
                         "aborted a slow read because memory is nearly full and many of the groups being read have been replaced");
         try {
-            if (!ended.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            if (!completion.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 logger.debug("an aborted response has not ended yet");
             }
         } catch (InterruptedException e) {

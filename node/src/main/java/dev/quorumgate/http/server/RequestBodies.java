@@ -32,58 +32,58 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestBodies {
     /** The maximum number of bytes to read and discard from the body of a rejected request. */
-    private static final long DISCARDED_MAX = 64 << 20;
+    private static final long DISCARDED_BYTES_MAX = 64 << 20;
 
     /** The maximum initial buffer size for a body with a declared length. */
-    private static final int FIRST_CAPACITY_MAX = 64 << 10;
+    private static final int INITIAL_CAPACITY_MAX = 64 << 10;
 
     /**
      * The maximum size of a tiny body, which is never paused. TCP sends about this much in one burst, so the body has
      * usually arrived with the headers.
      */
-    static final int BRIEF_MAX = 16 << 10;
+    static final int TINY_BODY_BYTES_MAX = 16 << 10;
 
-    private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
-    private static final String ARRIVING = RequestBodies.class.getName();
+    private static final String PENDING_READ_ATTRIBUTE = RequestBodies.class.getName();
 
     /**
      * The minimum rate at which a request body must arrive.
      *
      * @param grace the time allowed for every body, regardless of its size
      * @param bytesPerSecond the average rate required after the grace period
-     * @param slowAfter how far a body may lag behind the rate before it may be rejected to free memory for others
+     * @param lagMax how far a body may lag behind the rate before it may be rejected to free memory for others
      */
-    public record Pace(Duration grace, long bytesPerSecond, Duration slowAfter) {
+    public record MinDataRate(Duration grace, long bytesPerSecond, Duration lagMax) {
         /** The default rate, which allows about five minutes for an 8 MiB body. */
-        public static final Pace DEFAULT = new Pace(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
+        public static final MinDataRate DEFAULT = new MinDataRate(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
 
-        long nanosFor(long bytes) {
+        long transferNanos(long bytes) {
             return TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond;
         }
     }
 
     private final BodyLimit limit;
     private final BodyMemoryBudget memory;
-    private final Pace pace;
+    private final MinDataRate minDataRate;
 
     /**
      * Creates the body reader.
      *
      * @param memoryBytes the memory budget shared by all partially received bodies
      */
-    public RequestBodies(BodyLimit limit, long memoryBytes, Pace pace) {
+    public RequestBodies(BodyLimit limit, long memoryBytes, MinDataRate minDataRate) {
         this.limit = limit;
-        this.memory = new BodyMemoryBudget(memoryBytes, pace);
-        this.pace = pace;
+        this.memory = new BodyMemoryBudget(memoryBytes, minDataRate);
+        this.minDataRate = minDataRate;
     }
 
     /**
      * Returns the request's body, which is read on demand. The read completes on a thread that may block. It fails with
      * {@link RequestException} if the body is too large, too slow or incomplete, or if no memory is available.
      */
-    public RawBody of(Context ctx) {
-        Request request = Requests.sent(ctx);
+    public RawBody bodyOf(Context ctx) {
+        Request request = Requests.originalRequest(ctx);
         return new RawBody(Requests.header(ctx, Header.CONTENT_ENCODING), () -> read(request));
     }
 
@@ -99,47 +99,47 @@ public final class RequestBodies {
      * Reserves the initial memory for a body. The request waits for this memory before it gets its queue permit,
      * because a request uses far less memory outside Javalin.
      */
-    CompletableFuture<Void> makeRoom(Request request, QueueTicket ticket) {
-        long announced = announced(request);
-        return isBrief(announced) || announced > limit.bytes()
-                ? NOW
-                : ticket.body().growTo(firstCapacity(announced), announced);
+    CompletableFuture<Void> reserveInitialMemory(Request request, QueueTicket ticket) {
+        long declaredLength = declaredLength(request);
+        return isTinyBody(declaredLength) || declaredLength > limit.bytes()
+                ? COMPLETED
+                : ticket.bodyReservation().growTo(initialCapacity(declaredLength), declaredLength);
     }
 
-    private static long announced(Request request) {
+    private static long declaredLength(Request request) {
         boolean isChunked = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING); // overrides Content-Length
         boolean isStream = request.getLength() < 0
                 && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2
                 && (request.getMethod().equals("PUT") || request.getMethod().equals("POST"));
-        return isChunked || isStream ? BodyMemoryBudget.UNKNOWN : Math.max(0, request.getLength());
+        return isChunked || isStream ? BodyMemoryBudget.UNKNOWN_LENGTH : Math.max(0, request.getLength());
     }
 
-    private static boolean isBrief(long announced) {
-        return announced != BodyMemoryBudget.UNKNOWN && announced <= BRIEF_MAX;
+    private static boolean isTinyBody(long declaredLength) {
+        return declaredLength != BodyMemoryBudget.UNKNOWN_LENGTH && declaredLength <= TINY_BODY_BYTES_MAX;
     }
 
-    private static int firstCapacity(long announced) {
-        return (int) Math.min(Math.max(0, announced), FIRST_CAPACITY_MAX);
+    private static int initialCapacity(long declaredLength) {
+        return (int) Math.min(Math.max(0, declaredLength), INITIAL_CAPACITY_MAX);
     }
 
     private CompletableFuture<ByteBuilder> read(Request request) {
         Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
-        long announced = announced(request);
+        long declaredLength = declaredLength(request);
         try {
-            ticket.ifPresent(QueueTicket::requireTurn);
-        } catch (RequestException full) {
-            return CompletableFuture.failedFuture(full);
+            ticket.ifPresent(QueueTicket::throwIfRejected);
+        } catch (RequestException queueFull) {
+            return CompletableFuture.failedFuture(queueFull);
         }
-        if (announced > limit.bytes()) {
-            return CompletableFuture.failedFuture(limit.refusal());
+        if (declaredLength > limit.bytes()) {
+            return CompletableFuture.failedFuture(limit.newTooLargeException());
         }
-        Kept body = new Kept(request, announced, ticket);
+        BufferingReader body = new BufferingReader(request, declaredLength, ticket);
         body.run();
-        return body.arrived
+        return body.completion
                 .thenCompose(done ->
-                        ticket.map(own -> own.resume(body.bytes.length())).orElse(NOW))
-                .whenComplete((turn, failure) -> body.reservation.close())
-                .thenApply(turn -> body.bytes);
+                        ticket.map(queueTicket -> queueTicket.resume(body.bytes.length())).orElse(COMPLETED))
+                .whenComplete((permit, failure) -> body.reservation.close())
+                .thenApply(permit -> body.bytes);
     }
 
     /**
@@ -157,63 +157,63 @@ public final class RequestBodies {
      * Python's, read the response only after sending the whole body, and would otherwise see a broken pipe instead. If
      * the body does not arrive, Jetty closes the connection.
      */
-    public void discardIfRefused(Context ctx) {
+    public void discardIfRejected(Context ctx) {
         if (ctx.statusCode() < 400) {
             return;
         }
-        Request request = Requests.sent(ctx);
-        boolean isHeldBack = request.getHeaders().contains(HttpHeader.EXPECT); // the client waits for 100 Continue
-        if (!isHeldBack && request.getAttribute(ARRIVING) == null) {
+        Request request = Requests.originalRequest(ctx);
+        boolean expectsContinue = request.getHeaders().contains(HttpHeader.EXPECT); // the client waits for 100 Continue
+        if (!expectsContinue && request.getAttribute(PENDING_READ_ATTRIBUTE) == null) {
             ctx.future(() -> discard(request, () -> PlainResponse.sendNow(ctx)));
         }
     }
 
     private CompletableFuture<Void> discard(Request request, Supplier<CompletableFuture<Void>> respond) {
-        Discarded body = new Discarded(request, respond);
+        DiscardingReader body = new DiscardingReader(request, respond);
         body.run();
-        return body.arrived
+        return body.completion
                 .exceptionally(failure -> null)
-                .thenCompose(done -> body.sent)
+                .thenCompose(done -> body.responseSent)
                 .exceptionally(failure -> null);
     }
 
     /** Reads one request body chunk by chunk without blocking, and enforces the minimum data rate. */
-    private abstract class Arriving implements Runnable {
-        final CompletableFuture<Void> arrived = new CompletableFuture<>();
-        private final long begun = NanoTime.now();
+    private abstract class BodyReader implements Runnable {
+        final CompletableFuture<Void> completion = new CompletableFuture<>();
+        private final long startNanos = NanoTime.now();
         private final Request request;
         // Captured up front, because a completed request no longer provides them.
         private final Scheduler scheduler;
         private final Executor pool;
         private long length;
         private boolean hasWaited;
-        private boolean isOver;
+        private boolean isDone;
         private Scheduler.@Nullable Task timer;
 
         /** A chunk that has been read and is waiting for memory. */
-        private Content.@Nullable Chunk held;
+        private Content.@Nullable Chunk pendingChunk;
 
-        Arriving(Request request) {
+        BodyReader(Request request) {
             this.request = request;
             this.scheduler = request.getComponents().getScheduler();
             this.pool = request.getComponents().getExecutor();
         }
 
         /** Consumes a chunk of the body, or throws {@link RequestException} to reject the request. */
-        abstract void take(ByteBuffer part);
+        abstract void consumeChunk(ByteBuffer chunk);
 
         /** Called before the reader first waits for data or memory. Part of the body may already have arrived. */
-        abstract void beginToWait();
+        abstract void onFirstWait();
 
         /**
          * Reserves memory for a chunk, or throws {@link RequestException}. Reading pauses until the future completes.
          */
-        CompletableFuture<Void> roomFor(int partBytes) {
-            return NOW;
+        CompletableFuture<Void> reserveMemory(int chunkBytes) {
+            return COMPLETED;
         }
 
         /** Called before each wait for the client; may throw {@link RequestException}. */
-        void awaitClient() {}
+        void onWaitForClient() {}
 
         /** Returns the time spent waiting for memory, which does not count toward the body timeout. */
         long pausedNanos() {
@@ -225,10 +225,10 @@ public final class RequestBodies {
         public final void run() {
             Throwable failure = null;
             synchronized (this) {
-                if (isOver) {
+                if (isDone) {
                     return;
                 }
-                request.removeAttribute(ARRIVING);
+                request.removeAttribute(PENDING_READ_ATTRIBUTE);
                 try {
                     if (!readAvailable()) {
                         return;
@@ -236,7 +236,7 @@ public final class RequestBodies {
                 } catch (Throwable e) { // client errors and internal errors both get a response
                     failure = e;
                 }
-                isOver = true;
+                isDone = true;
             }
             if (hasWaited) {
                 // This Jetty thread must not block, because it reports failed writes only when it is free.
@@ -248,35 +248,35 @@ public final class RequestBodies {
         }
 
         /** Stops reading, and fails the read with the given cause. */
-        final void giveUp(Throwable reason) {
+        final void abort(Throwable reason) {
             // Switch threads, because the caller may hold another body's lock.
             pool.execute(() -> {
                 synchronized (this) {
-                    if (isOver) {
+                    if (isDone) {
                         return;
                     }
-                    isOver = true;
+                    isDone = true;
                 }
                 complete(reason);
             });
         }
 
         private boolean readAvailable() throws Throwable {
-            for (Content.Chunk chunk = held == null ? request.read() : held; chunk != null; chunk = request.read()) {
+            for (Content.Chunk chunk = pendingChunk == null ? request.read() : pendingChunk; chunk != null; chunk = request.read()) {
                 if (Content.Chunk.isFailure(chunk)) {
-                    throw incomplete(chunk.getFailure());
+                    throw incompleteBodyError(chunk.getFailure());
                 }
-                held = chunk;
-                CompletableFuture<Void> room = roomFor(chunk.remaining());
-                if (!room.isDone()) {
-                    noteWait();
-                    Futures.whenDone(room, (done, failure) -> pool.execute(this));
+                pendingChunk = chunk;
+                CompletableFuture<Void> reserved = reserveMemory(chunk.remaining());
+                if (!reserved.isDone()) {
+                    recordWait();
+                    Futures.whenDone(reserved, (done, failure) -> pool.execute(this));
                     return false;
                 }
-                held = null;
+                pendingChunk = null;
                 length += chunk.remaining();
                 try {
-                    take(chunk.getByteBuffer());
+                    consumeChunk(chunk.getByteBuffer());
                 } finally {
                     chunk.release();
                 }
@@ -284,102 +284,102 @@ public final class RequestBodies {
                     return true;
                 }
             }
-            awaitClient();
-            noteWait();
-            request.setAttribute(ARRIVING, this);
+            onWaitForClient();
+            recordWait();
+            request.setAttribute(PENDING_READ_ATTRIBUTE, this);
             request.demand(this);
             return false;
         }
 
-        private void noteWait() {
+        private void recordWait() {
             if (!hasWaited) {
                 hasWaited = true;
-                beginToWait();
-                watch();
+                onFirstWait();
+                checkTimeout();
             }
         }
 
-        private synchronized void watch() {
-            long left = pace.grace().toNanos() + pace.nanosFor(length) + pausedNanos() - NanoTime.since(begun);
-            if (!isOver && left > 0) {
-                timer = scheduler.schedule(this::watch, left, TimeUnit.NANOSECONDS);
+        private synchronized void checkTimeout() {
+            long remainingNanos = minDataRate.grace().toNanos() + minDataRate.transferNanos(length) + pausedNanos() - NanoTime.since(startNanos);
+            if (!isDone && remainingNanos > 0) {
+                timer = scheduler.schedule(this::checkTimeout, remainingNanos, TimeUnit.NANOSECONDS);
             } else {
-                giveUp(tooSlow());
+                abort(timeoutError());
             }
         }
 
         private void complete(@Nullable Throwable failure) {
-            Scheduler.Task started = timer;
-            if (started != null) {
-                started.cancel();
+            Scheduler.Task timeoutTask = timer;
+            if (timeoutTask != null) {
+                timeoutTask.cancel();
             }
-            if (held != null) {
-                held.release();
+            if (pendingChunk != null) {
+                pendingChunk.release();
             }
             if (failure == null) {
-                arrived.complete(null);
+                completion.complete(null);
             } else {
-                arrived.completeExceptionally(failure);
+                completion.completeExceptionally(failure);
             }
         }
     }
 
-    private final class Kept extends Arriving {
-        private final long announced;
+    private final class BufferingReader extends BodyReader {
+        private final long declaredLength;
         private final Optional<QueueTicket> ticket;
         private final BodyMemoryBudget.Reservation reservation;
         private final long pausedBeforeNanos;
         private ByteBuilder bytes;
 
-        Kept(Request request, long announced, Optional<QueueTicket> ticket) {
+        BufferingReader(Request request, long declaredLength, Optional<QueueTicket> ticket) {
             super(request);
-            this.announced = announced;
+            this.declaredLength = declaredLength;
             this.ticket = ticket;
-            this.reservation = ticket.map(QueueTicket::body).orElseGet(memory::newReservation);
+            this.reservation = ticket.map(QueueTicket::bodyReservation).orElseGet(memory::newReservation);
             this.pausedBeforeNanos = reservation.pausedNanos();
-            this.bytes = new ByteBuilder(firstCapacity(announced));
+            this.bytes = new ByteBuilder(initialCapacity(declaredLength));
         }
 
         @Override
-        CompletableFuture<Void> roomFor(int partBytes) {
-            if (partBytes > limit.bytes() - bytes.length()) {
-                throw limit.refusal();
+        CompletableFuture<Void> reserveMemory(int chunkBytes) {
+            if (chunkBytes > limit.bytes() - bytes.length()) {
+                throw limit.newTooLargeException();
             }
-            reservation.received(partBytes);
-            return isBrief(announced) ? NOW : reservation.growTo(capacityFor(partBytes), announced);
+            reservation.recordReceived(chunkBytes);
+            return isTinyBody(declaredLength) ? COMPLETED : reservation.growTo(requiredCapacity(chunkBytes), declaredLength);
         }
 
         /**
          * Returns the buffer capacity needed to append a chunk. A full buffer doubles, up to the body's declared length
          * or the size limit.
          */
-        private int capacityFor(int partBytes) {
-            int needed = bytes.length() + partBytes;
+        private int requiredCapacity(int chunkBytes) {
+            int needed = bytes.length() + chunkBytes;
             int capacity = bytes.array().length;
-            long most = announced >= needed ? announced : limit.bytes();
-            return needed <= capacity ? capacity : (int) Math.min(most, Math.max(needed, 2L * capacity));
+            long capacityMax = declaredLength >= needed ? declaredLength : limit.bytes();
+            return needed <= capacity ? capacity : (int) Math.min(capacityMax, Math.max(needed, 2L * capacity));
         }
 
         @Override
-        void take(ByteBuffer part) {
-            int capacity = capacityFor(part.remaining());
+        void consumeChunk(ByteBuffer chunk) {
+            int capacity = requiredCapacity(chunk.remaining());
             if (capacity > bytes.array().length) {
                 bytes = new ByteBuilder(capacity).append(bytes.array(), 0, bytes.length());
             }
-            bytes.append(part);
+            bytes.append(chunk);
         }
 
         @Override
-        void beginToWait() {
-            ticket.ifPresent(QueueTicket::yieldTurn);
+        void onFirstWait() {
+            ticket.ifPresent(QueueTicket::yieldPermit);
         }
 
         @Override
-        void awaitClient() {
-            if (isBrief(announced)) {
-                reservation.takeNow(bytes.array().length);
+        void onWaitForClient() {
+            if (isTinyBody(declaredLength)) {
+                reservation.reserveNow(bytes.array().length);
             }
-            reservation.awaitClient(this::giveUp);
+            reservation.startStallTimer(this::abort);
         }
 
         @Override
@@ -388,31 +388,31 @@ public final class RequestBodies {
         }
     }
 
-    private final class Discarded extends Arriving {
+    private final class DiscardingReader extends BodyReader {
         private final Supplier<CompletableFuture<Void>> respond;
-        private long left = DISCARDED_MAX;
-        private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+        private long remainingBytes = DISCARDED_BYTES_MAX;
+        private CompletableFuture<Void> responseSent = CompletableFuture.completedFuture(null);
 
-        Discarded(Request request, Supplier<CompletableFuture<Void>> respond) {
+        DiscardingReader(Request request, Supplier<CompletableFuture<Void>> respond) {
             super(request);
             this.respond = respond;
         }
 
         @Override
-        void take(ByteBuffer part) {
-            left -= part.remaining();
-            if (left < 0) {
-                throw limit.refusal();
+        void consumeChunk(ByteBuffer chunk) {
+            remainingBytes -= chunk.remaining();
+            if (remainingBytes < 0) {
+                throw limit.newTooLargeException();
             }
         }
 
         @Override
-        void beginToWait() {
-            sent = respond.get(); // nothing is buffered, so any number of these bodies may wait
+        void onFirstWait() {
+            responseSent = respond.get(); // nothing is buffered, so any number of these bodies may wait
         }
     }
 
-    private static RequestException tooSlow() {
+    private static RequestException timeoutError() {
         return new RequestException(RefusalReason.TIMEOUT, "the body arrived too slowly; nothing was stored");
     }
 
@@ -420,9 +420,9 @@ public final class RequestBodies {
      * Converts a read failure into an error for the client. The client may still be connected, because a malformed
      * chunk is indistinguishable from a closed connection.
      */
-    private static RequestException incomplete(Throwable failure) {
+    private static RequestException incompleteBodyError(Throwable failure) {
         return RequestFailureHandler.isTimeout(failure)
-                ? tooSlow()
+                ? timeoutError()
                 : new RequestException(
                         RefusalReason.MALFORMED,
                         "unexpected EOF: the body ended before the announced length, or its chunks are malformed;"

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 public final class RequestFailureHandler {
     private static final Logger logger = LoggerFactory.getLogger(RequestFailureHandler.class);
 
-    private static final String CONTEXT = Context.class.getName();
-    private static final String FAULT = "internal error while handling a request; please report this";
+    private static final String CONTEXT_ATTRIBUTE = Context.class.getName();
+    private static final String INTERNAL_ERROR_MESSAGE = "internal error while handling a request; please report this";
 
     private RequestFailureHandler() {}
 
@@ -27,21 +27,21 @@ public final class RequestFailureHandler {
      * Responds with 500, or aborts the response if it has already started, so that a partial scrape does not look
      * complete. Logs an internal error once; a client disconnect does not count as an error.
      */
-    public static void end(Throwable failure, Context ctx) {
-        Throwable cause = Futures.cause(failure);
-        if (isOfConnection(cause)) {
-            logger.debug("the client at {} disconnected, or is not reading its response", Requests.source(ctx), cause);
-            PlainResponse.abort(Requests.sent(ctx));
+    public static void handle(Throwable failure, Context ctx) {
+        Throwable cause = Futures.unwrap(failure);
+        if (isConnectionFailure(cause)) {
+            logger.debug("the client at {} disconnected, or is not reading its response", Requests.remoteAddress(ctx), cause);
+            PlainResponse.abort(Requests.originalRequest(ctx));
             return;
         }
         logger.atError()
                 .setCause(cause)
                 .addKeyValue("method", Requests.method(ctx))
                 .addKeyValue("path", Requests.rawPath(ctx))
-                .addKeyValue("source", Requests.source(ctx))
-                .log(FAULT);
+                .addKeyValue("source", Requests.remoteAddress(ctx))
+                .log(INTERNAL_ERROR_MESSAGE);
         if (ctx.res().isCommitted()) {
-            PlainResponse.abort(Requests.sent(ctx));
+            PlainResponse.abort(Requests.originalRequest(ctx));
             return;
         }
         ctx.res().reset();
@@ -51,22 +51,22 @@ public final class RequestFailureHandler {
                 "internal error; see this node's log for details. It is unknown whether the request had an effect");
     }
 
-    /** Stores the Javalin context as a request attribute, for {@link #end(HttpServletResponse, Error)}. */
-    public static void rememberContext(Context ctx) {
-        ctx.attribute(CONTEXT, ctx);
+    /** Stores the Javalin context as a request attribute, for {@link #handle(HttpServletResponse, Error)}. */
+    public static void storeContext(Context ctx) {
+        ctx.attribute(CONTEXT_ATTRIBUTE, ctx);
     }
 
     /**
      * Handles an {@link Error} such as running out of heap. Javalin bypasses its exception mappers for errors, and
      * reports them without the request context.
      */
-    public static void end(HttpServletResponse response, Error error) {
+    public static void handle(HttpServletResponse response, Error error) {
         Request request =
                 ServletContextResponse.getServletContextResponse(response).getRequest();
-        if (request.getAttribute(CONTEXT) instanceof Context ctx) {
-            end(error, ctx);
+        if (request.getAttribute(CONTEXT_ATTRIBUTE) instanceof Context ctx) {
+            handle(error, ctx);
         } else {
-            logger.error(FAULT, error);
+            logger.error(INTERNAL_ERROR_MESSAGE, error);
         }
     }
 
@@ -80,7 +80,7 @@ public final class RequestFailureHandler {
         return false;
     }
 
-    private static boolean isOfConnection(Throwable failure) {
+    private static boolean isConnectionFailure(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             // "Connection reset" and "broken pipe" are plain IOExceptions, and an HTTP/2 stream reset by the client is
             // an EOFException. Unlisted subclasses are not connection failures.

@@ -63,11 +63,11 @@ public record RequestPath(String decoded) {
 
     /** Returns this path with encoded slashes treated as separators, for clients that encode the whole path. */
     public RequestPath withEncodedSlashesAsSeparators() {
-        return new RequestPath(decoded.replace(ENCODED_SLASH, '/')).withoutLeadingSlashes();
+        return new RequestPath(decoded.replace(ENCODED_SLASH, '/')).collapseLeadingSlashes();
     }
 
     /** Collapses repeated leading slashes, which result from a base URL that ends in a slash. */
-    public RequestPath withoutLeadingSlashes() {
+    public RequestPath collapseLeadingSlashes() {
         int first = 0;
         while (decoded.startsWith("//", first)) {
             first++;
@@ -84,12 +84,12 @@ public record RequestPath(String decoded) {
     }
 
     /** Returns whether this path equals {@code prefix} or is a subpath of it. */
-    public boolean isBelow(String prefix) {
+    public boolean hasPrefix(String prefix) {
         return decoded.startsWith(prefix)
                 && (decoded.length() == prefix.length() || decoded.charAt(prefix.length()) == '/');
     }
 
-    /** Returns the remainder of this path after {@code prefix}, for which {@link #isBelow} must be true. */
+    /** Returns the remainder of this path after {@code prefix}, for which {@link #hasPrefix} must be true. */
     public RequestPath withoutPrefix(String prefix) {
         return new RequestPath(decoded.substring(prefix.length()));
     }

@@ -20,17 +20,17 @@ import org.eclipse.jetty.server.Request;
  * of the {@link NormalizedRequest}.
  */
 public final class Requests {
-    private static final String USER_NAMES = "quorumgate.user";
+    private static final String USER_NAMES_ATTRIBUTE = "quorumgate.user";
 
     private Requests() {}
 
     /** Returns the original Jetty request underlying the servlet API, whose body can be read without blocking. */
-    public static Request sent(Context ctx) {
+    public static Request originalRequest(Context ctx) {
         return NormalizedRequest.of(ctx).getWrapped();
     }
 
     public static String method(Context ctx) {
-        return sent(ctx).getMethod();
+        return originalRequest(ctx).getMethod();
     }
 
     public static boolean isHead(Context ctx) {
@@ -52,7 +52,7 @@ public final class Requests {
      */
     public static String baseUrl(Context ctx, NodeConfig.Web web) {
         return web.externalUrl()
-                .orElseGet(() -> sent(ctx).getHttpURI().getScheme() + "://"
+                .orElseGet(() -> originalRequest(ctx).getHttpURI().getScheme() + "://"
                         + authority(ctx).orElse("localhost") + web.routePrefix());
     }
 
@@ -67,18 +67,18 @@ public final class Requests {
      */
     public static Optional<String> authority(Context ctx) {
         return Optional.ofNullable(ctx.header(Header.HOST))
-                .or(() -> Optional.ofNullable(sent(ctx).getHttpURI().getAuthority()));
+                .or(() -> Optional.ofNullable(originalRequest(ctx).getHttpURI().getAuthority()));
     }
 
     /** Returns the client's address and port. */
-    public static String source(Context ctx) {
-        Request request = sent(ctx);
+    public static String remoteAddress(Context ctx) {
+        Request request = originalRequest(ctx);
         return Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request);
     }
 
     /** Records the client's authenticated user names. */
-    public static void authenticate(Context ctx, List<String> userNames) {
-        ctx.attribute(USER_NAMES, userNames);
+    public static void setUserNames(Context ctx, List<String> userNames) {
+        ctx.attribute(USER_NAMES_ATTRIBUTE, userNames);
     }
 
     /**
@@ -86,7 +86,7 @@ public final class Requests {
      * anonymous client.
      */
     public static List<String> userNames(Context ctx) {
-        List<String> names = ctx.attribute(USER_NAMES);
+        List<String> names = ctx.attribute(USER_NAMES_ATTRIBUTE);
         return names == null ? List.of() : names;
     }
 
@@ -99,17 +99,17 @@ public final class Requests {
      * Describes the client of a write request. The request continues on the connector's threads, which are usually
      * already awake.
      */
-    public static Client client(Context ctx) {
-        Request request = sent(ctx);
+    public static Client clientOf(Context ctx) {
+        Request request = originalRequest(ctx);
         Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
         return new Client(
                 false,
                 userNames(ctx),
-                Actor.of(userNames(ctx), source(ctx)),
+                Actor.of(userNames(ctx), remoteAddress(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
-                Client.hashOfKey(header(ctx, "Idempotency-Key")),
-                () -> ticket.map(QueueTicket::waited).orElse(Client.Waited.NONE),
-                PeekingEndPoint.hasClientGone(request),
+                Client.hashIdempotencyKey(header(ctx, "Idempotency-Key")),
+                () -> ticket.map(QueueTicket::waitTimes).orElse(Client.WaitTimes.NONE),
+                PeekingEndPoint.newDisconnectCheck(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }
 
@@ -117,7 +117,7 @@ public final class Requests {
      * Returns the server's thread pool, for continuations that write a response. The thread that completes a future
      * must not block on a slow client.
      */
-    public static Executor pool(Context ctx) {
-        return sent(ctx).getComponents().getExecutor();
+    public static Executor threadPool(Context ctx) {
+        return originalRequest(ctx).getComponents().getExecutor();
     }
 }

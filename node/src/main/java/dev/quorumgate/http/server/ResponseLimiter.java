@@ -21,29 +21,29 @@ public final class ResponseLimiter {
     private static final long NANOS_PER_BYTE = Duration.ofSeconds(1).toNanos() / (256 << 10);
 
     /** How far a client may lag behind the minimum data rate before its response may be aborted. */
-    public static final Duration SLOW_AFTER = Duration.ofSeconds(2);
+    public static final Duration DEFAULT_LAG_MAX = Duration.ofSeconds(2);
 
-    private static final int PART_BYTES = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
-    private interface Sending {
+    private interface WriteAction {
         void run() throws IOException;
     }
 
-    private final int atOnce;
-    private final Duration slowAfter;
-    private final String responses;
-    private final Set<Slot> taken = new LinkedHashSet<>();
+    private final int concurrencyMax;
+    private final Duration lagMax;
+    private final String responseKind;
+    private final Set<Slot> activeSlots = new LinkedHashSet<>();
 
     /**
      * Creates a limiter for one kind of response.
      *
-     * @param slowAfter how far a client may lag behind the minimum data rate before its response may be aborted
-     * @param responses a plural noun for error messages, such as "scrapes"
+     * @param lagMax how far a client may lag behind the minimum data rate before its response may be aborted
+     * @param responseKind a plural noun for error messages, such as "scrapes"
      */
-    public ResponseLimiter(int atOnce, Duration slowAfter, String responses) {
-        this.atOnce = atOnce;
-        this.slowAfter = slowAfter;
-        this.responses = responses;
+    public ResponseLimiter(int concurrencyMax, Duration lagMax, String responseKind) {
+        this.concurrencyMax = concurrencyMax;
+        this.lagMax = lagMax;
+        this.responseKind = responseKind;
     }
 
     /**
@@ -51,18 +51,18 @@ public final class ResponseLimiter {
      *
      * @throws RequestException with status 503 if no slot is available
      */
-    public synchronized Slot take(Context ctx) {
-        if (taken.size() == atOnce) {
-            Slot slowest = taken.stream()
-                    .filter(slot -> slot.isSending && slot.behindNanos() > slowAfter.toNanos())
-                    .max(Comparator.comparing(Slot::behindNanos))
+    public synchronized Slot acquire(Context ctx) {
+        if (activeSlots.size() == concurrencyMax) {
+            Slot slowest = activeSlots.stream()
+                    .filter(slot -> slot.isSending && slot.lagNanos() > lagMax.toNanos())
+                    .max(Comparator.comparing(Slot::lagNanos))
                     .orElseThrow(() -> new RequestException(
                             RefusalReason.UNAVAILABLE,
-                            "this node is already sending " + atOnce + " other " + responses + "; try again soon"));
+                            "this node is already sending " + concurrencyMax + " other " + responseKind + "; try again soon"));
             slowest.abort();
         }
         Slot slot = new Slot(ctx);
-        taken.add(slot);
+        activeSlots.add(slot);
         return slot;
     }
 
@@ -73,15 +73,15 @@ public final class ResponseLimiter {
     public final class Slot implements AutoCloseable {
         private final Context ctx;
         private boolean isSending;
-        private long sendingSince;
-        private long behindNanos;
+        private long sendStartNanos;
+        private long lagNanos;
 
         private Slot(Context ctx) {
             this.ctx = ctx;
         }
 
         /** Returns the response stream, which measures how fast the client reads. */
-        public OutputStream out() throws IOException {
+        public OutputStream outputStream() throws IOException {
             OutputStream client = ctx.res().getOutputStream();
             return new OutputStream() {
                 @Override
@@ -91,45 +91,45 @@ public final class ResponseLimiter {
 
                 @Override
                 public void write(byte[] bytes, int offset, int length) throws IOException {
-                    for (int from = offset; from < offset + length; from += PART_BYTES) {
+                    for (int from = offset; from < offset + length; from += CHUNK_BYTES) {
                         int start = from;
-                        int size = Math.min(offset + length - from, PART_BYTES);
-                        send(size, () -> client.write(bytes, start, size));
+                        int size = Math.min(offset + length - from, CHUNK_BYTES);
+                        writeAndTrackLag(size, () -> client.write(bytes, start, size));
                     }
                 }
 
                 @Override
                 public void flush() throws IOException {
-                    send(0, client::flush);
+                    writeAndTrackLag(0, client::flush);
                 }
             };
         }
 
-        private void send(int bytes, Sending step) throws IOException {
+        private void writeAndTrackLag(int bytes, WriteAction action) throws IOException {
             synchronized (ResponseLimiter.this) {
                 isSending = true;
-                sendingSince = NanoTime.now();
+                sendStartNanos = NanoTime.now();
             }
             try {
-                step.run();
+                action.run();
             } finally {
                 synchronized (ResponseLimiter.this) {
                     isSending = false;
-                    behindNanos = Math.max(0, behindNanos + NanoTime.since(sendingSince) - bytes * NANOS_PER_BYTE);
+                    lagNanos = Math.max(0, lagNanos + NanoTime.since(sendStartNanos) - bytes * NANOS_PER_BYTE);
                 }
             }
         }
 
         /** Returns how far the client lags behind the minimum data rate, including the write in progress. */
-        private long behindNanos() {
-            return behindNanos + NanoTime.since(sendingSince);
+        private long lagNanos() {
+            return lagNanos + NanoTime.since(sendStartNanos);
         }
 
         /** Aborts the response, unless it has already completed. Thread-safe. */
         public void abort() {
             synchronized (ResponseLimiter.this) { // once the slot is closed, its connection may serve another request
-                if (taken.remove(this)) {
-                    PlainResponse.abort(Requests.sent(ctx));
+                if (activeSlots.remove(this)) {
+                    PlainResponse.abort(Requests.originalRequest(ctx));
                 }
             }
         }
@@ -137,7 +137,7 @@ public final class ResponseLimiter {
         @Override
         public void close() {
             synchronized (ResponseLimiter.this) {
-                taken.remove(this);
+                activeSlots.remove(this);
             }
         }
     }

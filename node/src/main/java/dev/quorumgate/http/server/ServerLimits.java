@@ -59,36 +59,36 @@ public record ServerLimits(
      * The connection limits.
      *
      * @param max the maximum number of connections; further clients wait in the listen backlog
-     * @param restingMax the number of connections at which keep-alive is disabled
-     * @param bytesEach the heap used by one connection with a queued request
+     * @param keepAliveMax the number of connections at which keep-alive is disabled
+     * @param bytesPerConnection the heap used by one connection with a queued request
      * @param idleTimeout how long a connection may be idle during a request
      */
-    public record Connections(int max, int restingMax, int bytesEach, Duration idleTimeout) {
+    public record Connections(int max, int keepAliveMax, int bytesPerConnection, Duration idleTimeout) {
         private static final int MAX = 16_000;
         static final int PLAIN_BYTES = 3584;
         static final int TLS_BYTES = 12 << 10;
 
-        public static Connections of(HeapBudgets plan, boolean hasTls) {
-            int bytesEach = hasTls ? TLS_BYTES : PLAIN_BYTES;
-            int max = (int) Math.min(MAX, plan.bytesOf(HeapBudgets.Part.CONNECTIONS) / bytesEach);
-            return new Connections(max, max / 4 * 3, bytesEach, IDLE_TIMEOUT);
+        public static Connections of(HeapBudgets budgets, boolean hasTls) {
+            int bytesPerConnection = hasTls ? TLS_BYTES : PLAIN_BYTES;
+            int max = (int) Math.min(MAX, budgets.budgetOf(HeapBudgets.Component.CONNECTIONS) / bytesPerConnection);
+            return new Connections(max, max / 4 * 3, bytesPerConnection, IDLE_TIMEOUT);
         }
     }
 
     /** Derives the limits from the heap budgets and {@code --push.max-body-size}. */
-    public static ServerLimits of(HeapBudgets plan, int bodyBytesMax, boolean hasTls) {
-        Connections connections = Connections.of(plan, hasTls);
+    public static ServerLimits of(HeapBudgets budgets, int bodyBytesMax, boolean hasTls) {
+        Connections connections = Connections.of(budgets, hasTls);
         return new ServerLimits(
                 // An HTTP/2 request needs about as much memory as a plaintext connection.
                 new PushQueue(
-                        plan.bytesOf(HeapBudgets.Part.PUSHES),
-                        Math.min(PUSHES_WAITING_MAX, Connections.of(plan, false).max)),
-                new MemoryBudget(plan.bytesOf(HeapBudgets.Part.HEADERS), Long.MAX_VALUE),
+                        budgets.budgetOf(HeapBudgets.Component.PUSHES),
+                        Math.min(PUSHES_WAITING_MAX, Connections.of(budgets, false).max)),
+                new MemoryBudget(budgets.budgetOf(HeapBudgets.Component.HEADERS), Long.MAX_VALUE),
                 new RequestBodies(
-                        BodyLimit.of(bodyBytesMax, plan),
-                        plan.bytesOf(HeapBudgets.Part.BODIES),
-                        RequestBodies.Pace.DEFAULT),
-                new ResponseLimiter(SCRAPES_MAX, ResponseLimiter.SLOW_AFTER, "scrapes"),
+                        BodyLimit.of(bodyBytesMax, budgets),
+                        budgets.budgetOf(HeapBudgets.Component.BODIES),
+                        RequestBodies.MinDataRate.DEFAULT),
+                new ResponseLimiter(SCRAPES_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "scrapes"),
                 connections);
     }
 }

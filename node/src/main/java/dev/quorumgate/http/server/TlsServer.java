@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
 final class TlsServer {
     private static final Logger logger = LoggerFactory.getLogger(TlsServer.class);
 
-    private final Contexts contexts = new Contexts();
-    private final boolean http2;
+    private final ContextFactory contextFactory = new ContextFactory();
+    private final boolean isHttp2Enabled;
 
     /** Creates the TLS engines of the web server. */
-    private static final class Contexts extends SslContextFactory.Server {
+    private static final class ContextFactory extends SslContextFactory.Server {
         private volatile Consumer<SSLParameters> preferences = parameters -> {};
 
         @Override
@@ -41,9 +41,9 @@ final class TlsServer {
         }
 
         void configure(WebConfig.Tls tls, TlsMaterial material) throws GeneralSecurityException {
-            setSslContext(material.context(tls));
-            setWantClientAuth(tls.clientAuth().asks() && !tls.clientAuth().requires());
-            setNeedClientAuth(tls.clientAuth().requires());
+            setSslContext(material.createSslContext(tls));
+            setWantClientAuth(tls.clientAuth().requestsCertificate() && !tls.clientAuth().requiresCertificate());
+            setNeedClientAuth(tls.clientAuth().requiresCertificate());
             setExcludeProtocols();
             setIncludeProtocols(tls.protocols().toArray(String[]::new));
             if (!tls.cipherSuites().isEmpty()) {
@@ -60,20 +60,20 @@ final class TlsServer {
      * @param state the web configuration, which must have TLS enabled
      */
     TlsServer(WebConfigFile.State state) throws GeneralSecurityException {
-        this.http2 = state.config().http2();
-        contexts.configure(state.config().tls().orElseThrow(), state.tls().orElseThrow());
+        this.isHttp2Enabled = state.config().http2();
+        contextFactory.configure(state.config().tls().orElseThrow(), state.tls().orElseThrow());
     }
 
-    boolean http2() {
-        return http2;
+    boolean isHttp2Enabled() {
+        return isHttp2Enabled;
     }
 
     /** Applies a changed TLS configuration to new connections. */
     void reload(WebConfigFile.State state) {
         try {
-            contexts.reload(ignored -> {
+            contextFactory.reload(ignored -> {
                 try {
-                    contexts.configure(
+                    contextFactory.configure(
                             state.config().tls().orElseThrow(), state.tls().orElseThrow());
                 } catch (GeneralSecurityException e) {
                     throw new IllegalStateException(e);
@@ -85,20 +85,20 @@ final class TlsServer {
     }
 
     /** Creates the protocol stack for a connector, outermost protocol first. */
-    ConnectionFactory[] connectionFactories(HttpConnectionFactory http1) {
+    ConnectionFactory[] createConnectionFactories(HttpConnectionFactory http1) {
         HttpConfiguration http = http1.getHttpConfiguration();
         http.addCustomizer(new SecureRequestCustomizer(false)); // accept any host name, like the Pushgateway
 
         List<ConnectionFactory> factories = new ArrayList<>();
-        if (http2) {
-            ALPNServerConnectionFactory choice = new ALPNServerConnectionFactory();
-            choice.setDefaultProtocol(http1.getProtocol());
-            factories.add(choice);
-            factories.add(http2(http));
+        if (isHttp2Enabled) {
+            ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory();
+            alpn.setDefaultProtocol(http1.getProtocol());
+            factories.add(alpn);
+            factories.add(createHttp2Factory(http));
         }
         factories.add(http1);
         SslConnectionFactory tls =
-                new SslConnectionFactory(contexts, factories.get(0).getProtocol());
+                new SslConnectionFactory(contextFactory, factories.get(0).getProtocol());
         factories.add(0, tls);
         factories.add(0, new PlainHttpRefusal(tls));
         return factories.toArray(ConnectionFactory[]::new);
@@ -109,13 +109,13 @@ final class TlsServer {
      * a client disconnects concurrently (seen with Jetty 12.1.14). {@link GracefulConnector} closes the sessions
      * instead.
      */
-    private static HTTP2ServerConnectionFactory http2(HttpConfiguration http) {
+    private static HTTP2ServerConnectionFactory createHttp2Factory(HttpConfiguration http) {
         HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(http);
         factory.removeBean(factory.getBean(SessionContainer.class));
         // Paused bodies must not exhaust the connection window, which Jetty replenishes once half of it has been read.
         factory.setInitialStreamRecvWindow(ServerLimits.STREAM_WINDOW_BYTES);
         factory.setInitialSessionRecvWindow(2 * factory.getMaxConcurrentStreams() * ServerLimits.STREAM_WINDOW_BYTES);
-        StreamResetRateControl.addTo(factory);
+        StreamResetRateControl.install(factory);
         return factory;
     }
 }

@@ -31,17 +31,17 @@ public record TrustedProxies(List<AddressRange> proxies) implements HttpConfigur
                 || !isTrusted(peer.getAddress())) {
             return request;
         }
-        InetAddress client = client(peer.getAddress(), request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR));
-        return client.equals(peer.getAddress()) ? request : from(new InetSocketAddress(client, 0), request);
+        InetAddress client = resolveClientAddress(peer.getAddress(), request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR));
+        return client.equals(peer.getAddress()) ? request : withRemoteAddress(new InetSocketAddress(client, 0), request);
     }
 
     /** Returns the address of the client, given the values of {@code X-Forwarded-For}. */
-    public InetAddress client(InetAddress peer, List<String> headers) {
+    public InetAddress resolveClientAddress(InetAddress peer, List<String> headers) {
         String hops = String.join(",", headers);
         InetAddress client = peer;
         for (int end = hops.length(); end > 0 && isTrusted(client); ) {
             int comma = hops.lastIndexOf(',', end - 1);
-            Optional<InetAddress> hop = address(hops.substring(comma + 1, end).strip());
+            Optional<InetAddress> hop = parseAddress(hops.substring(comma + 1, end).strip());
             if (hop.isEmpty()) {
                 break;
             }
@@ -51,16 +51,16 @@ public record TrustedProxies(List<AddressRange> proxies) implements HttpConfigur
         return client;
     }
 
-    private static Optional<InetAddress> address(String hop) {
+    private static Optional<InetAddress> parseAddress(String hop) {
         Matcher withPort = WITH_PORT.matcher(hop);
-        return AddressRange.literal(withPort.matches() ? withPort.replaceFirst("$1$2") : hop);
+        return AddressRange.parseIpLiteral(withPort.matches() ? withPort.replaceFirst("$1$2") : hop);
     }
 
     private boolean isTrusted(InetAddress address) {
         return proxies.stream().anyMatch(range -> range.contains(address));
     }
 
-    private static Request from(SocketAddress client, Request request) {
+    private static Request withRemoteAddress(SocketAddress client, Request request) {
         ConnectionMetaData connection = new ConnectionMetaData.Wrapper(request.getConnectionMetaData()) {
             @Override
             public SocketAddress getRemoteSocketAddress() {

@@ -28,43 +28,43 @@ public final class UnmatchedRequests {
     private final Set<String> routedPaths = new HashSet<>();
 
     /** Registers a route's path as a redirect target. All routes must be registered before the server starts. */
-    public void add(HandlerMetaInfo route) {
+    public void registerRoute(HandlerMetaInfo route) {
         if (route.getHttpMethod().isHttpMethod()) {
             routedPaths.add(route.getPath());
         }
     }
 
     /** Responds to a request whose path has routes only for other methods. */
-    public void methodNotAllowed(MethodNotAllowedResponse others, Context ctx) {
+    public void handleMethodNotAllowed(MethodNotAllowedResponse exception, Context ctx) {
         SortedSet<String> allowed = new TreeSet<>(Set.of(OPTIONS));
-        others.getDetails().values().forEach(methods -> allowed.addAll(List.of(methods.split(", ", -1))));
+        exception.getDetails().values().forEach(methods -> allowed.addAll(List.of(methods.split(", ", -1))));
         if (allowed.size() == 1) {
-            notFound(ctx); // OPTIONS matches every path under /api/v1/, even a nonexistent one
+            handleNotFound(ctx); // OPTIONS matches every path under /api/v1/, even a nonexistent one
             return;
         }
         ctx.header(Header.ALLOW, String.join(", ", allowed));
         if (Requests.method(ctx).equals(OPTIONS)) {
-            PlainResponse.empty(ctx, 200);
+            PlainResponse.sendEmpty(ctx, 200);
         } else {
             ErrorResponses.send(ctx, 405, "Method Not Allowed" + PathHint.of(ctx));
         }
     }
 
     /** Responds to a request whose path matches no route. */
-    public void notFound(Context ctx) {
+    public void handleNotFound(Context ctx) {
         NormalizedRequest request = NormalizedRequest.of(ctx);
         String method = Requests.method(ctx);
         String path = request.path()
-                .map(below -> below.withEncodedSlashesAsSeparators().decoded())
+                .map(relativePath -> relativePath.withEncodedSlashesAsSeparators().decoded())
                 .orElse("/");
         String trimmed = new RequestPath(path).withoutTrailingSlashes().decoded();
-        if (request.malformed().isPresent()) {
-            ErrorResponses.send(request.malformed().get(), ctx);
+        if (request.pathError().isPresent()) {
+            ErrorResponses.send(request.pathError().get(), ctx);
         } else if (method.equals(OPTIONS) && request.rawPath().equals("*")) {
-            PlainResponse.empty(ctx, 200);
+            PlainResponse.sendEmpty(ctx, 200);
         } else if (path.isEmpty()) {
             redirect(ctx, request.prefix() + "/");
-        } else if (method.equals("GET") && routedPaths.contains(NormalizedRequest.routable(trimmed))) {
+        } else if (method.equals("GET") && routedPaths.contains(NormalizedRequest.escapeForRouting(trimmed))) {
             redirect(ctx, request.prefix() + trimmed);
         } else {
             ErrorResponses.send(ctx, 404, "404 page not found" + PathHint.of(ctx));
@@ -81,6 +81,6 @@ public final class UnmatchedRequests {
             return;
         }
         ctx.header(Header.LOCATION, query == null ? target : target + "?" + query);
-        PlainResponse.empty(ctx, 301);
+        PlainResponse.sendEmpty(ctx, 301);
     }
 }

@@ -11,10 +11,10 @@ import javax.net.ssl.SSLContext;
  */
 final class CipherSuites {
     /** The suites that Go always offers with TLS 1.3, regardless of the configuration. */
-    static final List<String> OF_TLS13 =
+    static final List<String> TLS13_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    static final List<String> KNOWN = List.of(
+    static final List<String> KNOWN_SUITES = List.of(
             "TLS_AES_128_GCM_SHA256",
             "TLS_AES_256_GCM_SHA384",
             "TLS_CHACHA20_POLY1305_SHA256",

@@ -12,28 +12,28 @@ public enum ClientAuth {
     VERIFY_IF_GIVEN("VerifyClientCertIfGiven"),
     REQUIRE_AND_VERIFY("RequireAndVerifyClientCert");
 
-    static final List<String> WORDS = Stream.of(values()).map(each -> each.word).toList();
+    static final List<String> CONFIG_NAMES = Stream.of(values()).map(each -> each.configName).toList();
 
-    private final String word;
+    private final String configName;
 
-    ClientAuth(String word) {
-        this.word = word;
+    ClientAuth(String configName) {
+        this.configName = configName;
     }
 
-    static Optional<ClientAuth> of(String word) {
-        return Stream.of(values()).filter(each -> each.word.equals(word)).findFirst();
+    static Optional<ClientAuth> of(String configName) {
+        return Stream.of(values()).filter(each -> each.configName.equals(configName)).findFirst();
     }
 
-    public boolean asks() {
+    public boolean requestsCertificate() {
         return this != NONE;
     }
 
-    public boolean requires() {
+    public boolean requiresCertificate() {
         return this == REQUIRE_ANY || this == REQUIRE_AND_VERIFY;
     }
 
     /** Returns whether a client certificate must be signed by a trusted CA. */
-    public boolean verifies() {
+    public boolean verifiesCertificate() {
         return this == VERIFY_IF_GIVEN || this == REQUIRE_AND_VERIFY;
     }
 }

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLParameters;
  */
 public final class Curves {
     private static final String PROPERTY = "jdk.tls.namedGroups";
-    private static final int FIRST_TO_CHOOSE = 20;
+    private static final int JAVA_VERSION_MIN = 20;
 
     static final SortedMap<String, String> JDK_NAMES = new TreeMap<>(Map.of(
             "CurveP256", "secp256r1",
@@ -25,16 +25,16 @@ public final class Curves {
 
     /**
      * Returns whether the server can be restricted to the given curves, specified by their JDK names. If not,
-     * {@link #unsupported} gives the remedy.
+     * {@link #unsupportedMessage} gives the remedy.
      */
     static boolean areSupported(List<String> curves) {
-        return Runtime.version().feature() >= FIRST_TO_CHOOSE
+        return Runtime.version().feature() >= JAVA_VERSION_MIN
                 || String.join(",", curves).equals(System.getProperty(PROPERTY));
     }
 
-    static String unsupported(List<String> curves) {
+    static String unsupportedMessage(List<String> curves) {
         return "Java " + Runtime.version().feature() + " cannot set curves for a single server; use Java "
-                + FIRST_TO_CHOOSE + " or newer, or set them for the whole process with QUORUMGATE_JAVA_OPTS=-D"
+                + JAVA_VERSION_MIN + " or newer, or set them for the whole process with QUORUMGATE_JAVA_OPTS=-D"
                 + PROPERTY + "=" + String.join(",", curves) + ", or leave this out";
     }
 
@@ -42,8 +42,8 @@ public final class Curves {
      * Restricts the TLS parameters to the given curves. Does nothing before Java 20, where the system property already
      * applies the curves to the whole process.
      */
-    public static void choose(SSLParameters parameters, List<String> curves) {
-        if (curves.isEmpty() || Runtime.version().feature() < FIRST_TO_CHOOSE) {
+    public static void applyTo(SSLParameters parameters, List<String> curves) {
+        if (curves.isEmpty() || Runtime.version().feature() < JAVA_VERSION_MIN) {
             return;
         }
         try {

@@ -7,15 +7,15 @@ import java.util.List;
 public final class InvalidWebConfigException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final transient List<String> problems;
+    private final transient List<String> errors;
 
-    InvalidWebConfigException(List<String> problems) {
-        super(String.join("\n", problems));
-        this.problems = List.copyOf(problems);
+    InvalidWebConfigException(List<String> errors) {
+        super(String.join("\n", errors));
+        this.errors = List.copyOf(errors);
     }
 
     /** Returns the error messages, each with its file, line and column. The messages contain no secrets. */
-    public List<String> problems() {
-        return problems;
+    public List<String> errors() {
+        return errors;
     }
 }

@@ -11,31 +11,31 @@ import java.util.Optional;
 /**
  * The source of PEM certificates or a PEM private key: either a file or an inline value.
  *
- * @param place the position of the setting in the configuration file
+ * @param position the position of the setting in the configuration file
  * @param file the PEM file, or empty if the PEM is inline
  * @param inline the inline PEM, or an empty string if the PEM is in a file
  */
-public record PemSource(SourcePosition place, Optional<Path> file, Secret inline) {
-    interface Reading<T> {
-        T read(String pem) throws InvalidPemException;
+public record PemSource(SourcePosition position, Optional<Path> file, Secret inline) {
+    interface PemParser<T> {
+        T parse(String pem) throws InvalidPemException;
     }
 
-    static PemSource inFile(SourcePosition place, Path file) {
-        return new PemSource(place, Optional.of(file), new Secret(""));
+    static PemSource ofFile(SourcePosition position, Path file) {
+        return new PemSource(position, Optional.of(file), new Secret(""));
     }
 
-    static PemSource inline(SourcePosition place, String pem) {
-        return new PemSource(place, Optional.empty(), new Secret(pem));
+    static PemSource ofInline(SourcePosition position, String pem) {
+        return new PemSource(position, Optional.empty(), new Secret(pem));
     }
 
     /** Reads and parses the PEM. On failure, records a validation error and returns empty. */
-    <T> Optional<T> read(Reading<T> reading, ValidationErrors<SourcePosition> problems) {
+    <T> Optional<T> read(PemParser<T> parser, ValidationErrors<SourcePosition> errors) {
         try {
-            return Optional.of(reading.read(file.isPresent() ? BoundedFileReader.text(file.get()) : inline.text()));
+            return Optional.of(parser.parse(file.isPresent() ? BoundedFileReader.readText(file.get()) : inline.text()));
         } catch (InvalidPemException e) {
-            problems.add(place, file.map(path -> "file '" + path + "' ").orElse("the inline value ") + e.getMessage());
+            errors.add(position, file.map(path -> "file '" + path + "' ").orElse("the inline value ") + e.getMessage());
         } catch (IOException e) {
-            problems.add(place, String.valueOf(e.getMessage()));
+            errors.add(position, String.valueOf(e.getMessage()));
         }
         return Optional.empty();
     }

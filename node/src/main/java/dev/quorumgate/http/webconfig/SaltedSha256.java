@@ -12,21 +12,21 @@ import java.util.regex.Pattern;
  * password. The Helm chart uses this form, because Helm's bcrypt produces a different hash on every run.
  */
 public final class SaltedSha256 {
-    private static final Pattern FORM = Pattern.compile("\\$sha256\\$([0-9a-f]{16,64})\\$([0-9a-f]{64})");
+    private static final Pattern HASH_PATTERN = Pattern.compile("\\$sha256\\$([0-9a-f]{16,64})\\$([0-9a-f]{64})");
 
     private SaltedSha256() {}
 
-    public static boolean isOne(String hash) {
-        return FORM.matcher(hash).matches();
+    public static boolean isValidHash(String hash) {
+        return HASH_PATTERN.matcher(hash).matches();
     }
 
     public static boolean matches(byte[] password, String hash) {
-        Matcher parts = FORM.matcher(hash);
-        if (!parts.matches()) {
+        Matcher matcher = HASH_PATTERN.matcher(hash);
+        if (!matcher.matches()) {
             return false;
         }
         MessageDigest digest = Sha256.newDigest();
-        digest.update(parts.group(1).getBytes(StandardCharsets.US_ASCII));
-        return MessageDigest.isEqual(digest.digest(password), HexFormat.of().parseHex(parts.group(2)));
+        digest.update(matcher.group(1).getBytes(StandardCharsets.US_ASCII));
+        return MessageDigest.isEqual(digest.digest(password), HexFormat.of().parseHex(matcher.group(2)));
     }
 }

@@ -30,17 +30,17 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientC
      * Returns the server's certificate chain. A node cannot know which CAs its clients trust, so it assumes the system
      * CAs.
      */
-    public CertificateChain path() {
+    public CertificateChain certificateChain() {
         return CertificateChain.of(credentials.chain(), List.of());
     }
 
     /** Creates a server TLS context that applies the configured client certificate policy. */
-    public SSLContext context(WebConfig.Tls tls) throws GeneralSecurityException {
-        ClientTrustManager trust = tls.clientAuth().verifies()
-                ? ClientTrustManager.verifying(clientCaCerts, tls.clientAllowedNames())
-                : ClientTrustManager.unverified(tls.clientAllowedNames());
+    public SSLContext createSslContext(WebConfig.Tls tls) throws GeneralSecurityException {
+        ClientTrustManager trust = tls.clientAuth().verifiesCertificate()
+                ? ClientTrustManager.withCaVerification(clientCaCerts, tls.clientAllowedNames())
+                : ClientTrustManager.withoutCaVerification(tls.clientAllowedNames());
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(new KeyManager[] {credentials.keyManager()}, new TrustManager[] {trust}, null);
+        context.init(new KeyManager[] {credentials.newKeyManager()}, new TrustManager[] {trust}, null);
         return context;
     }
 
@@ -48,19 +48,19 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientC
      * Loads the server certificate, private key and client CAs. On failure, records validation errors and returns
      * empty.
      */
-    static Optional<TlsMaterial> load(WebConfig.Tls tls, ValidationErrors<SourcePosition> problems) {
-        Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::certificates, problems);
-        Optional<PrivateKey> key = tls.key().read(Pem::privateKey, problems);
+    static Optional<TlsMaterial> load(WebConfig.Tls tls, ValidationErrors<SourcePosition> errors) {
+        Optional<List<X509Certificate>> chain = tls.certificate().read(Pem::parseCertificates, errors);
+        Optional<PrivateKey> key = tls.key().read(Pem::parsePrivateKey, errors);
         Optional<List<X509Certificate>> caCerts = tls.clientCa().isEmpty()
                 ? Optional.of(List.of())
-                : tls.clientCa().get().read(Pem::certificates, problems);
+                : tls.clientCa().get().read(Pem::parseCertificates, errors);
         if (chain.isEmpty() || key.isEmpty() || caCerts.isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new TlsMaterial(Credentials.of(chain.get(), key.get()), caCerts.get()));
         } catch (InvalidPemException e) {
-            problems.add(tls.key().place(), String.valueOf(e.getMessage()));
+            errors.add(tls.key().position(), String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Reads the {@code tls_server_config} section of the web configuration file. */
-record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems) {
+record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
     /** The protocol versions from old to new, which is also their alphabetical order. */
     private static final List<String> VERSIONS = List.of("TLS10", "TLS11", "TLS12", "TLS13");
 
@@ -29,34 +29,34 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
      * result, and is recorded as an error.
      */
     Optional<WebConfig.Tls> read() {
-        Optional<PemSource> certificate = pem("cert_file", "cert");
-        Optional<PemSource> key = pem("key_file", "key");
-        Optional<PemSource> clientCa = pem("client_ca_file", "client_ca");
+        Optional<PemSource> certificate = readPemSource("cert_file", "cert");
+        Optional<PemSource> key = readPemSource("key_file", "key");
+        Optional<PemSource> clientCa = readPemSource("client_ca_file", "client_ca");
         ClientAuth clientAuth =
-                section.text("client_auth_type").map(TlsReader::clientAuth).orElse(ClientAuth.NONE);
-        List<YamlMapping.Text> names = section.list("client_allowed_sans");
-        List<String> protocols = protocols();
-        List<String> suites = cipherSuites(protocols);
-        List<String> curves = curves();
-        boolean serverOrder = section.bool("prefer_server_cipher_suites", true);
-        section.refuseOthers();
+                section.readScalar("client_auth_type").map(TlsReader::parseClientAuth).orElse(ClientAuth.NONE);
+        List<YamlMapping.Scalar> allowedNames = section.readScalarList("client_allowed_sans");
+        List<String> protocols = readProtocols();
+        List<String> suites = readCipherSuites(protocols);
+        List<String> curves = readCurves();
+        boolean preferServerOrder = section.readBoolean("prefer_server_cipher_suites", true);
+        section.rejectUnknownKeys();
         if (section.isEmpty()) {
             return Optional.empty();
         }
-        if (clientCa.isPresent() && !clientAuth.asks()) {
-            problems.add(
-                    clientCa.get().place(),
+        if (clientCa.isPresent() && !clientAuth.requestsCertificate()) {
+            errors.add(
+                    clientCa.get().position(),
                     "client CA's have been configured without a Client Auth Policy; set client_auth_type,"
                             + " to RequireAndVerifyClientCert for example");
         }
-        if (!names.isEmpty() && !clientAuth.asks()) {
-            section.refuse("client_allowed_sans", "without client_auth_type, clients need no certificate");
+        if (!allowedNames.isEmpty() && !clientAuth.requestsCertificate()) {
+            section.reject("client_allowed_sans", "without client_auth_type, clients need no certificate");
         }
         if (certificate.isEmpty()) {
-            problems.add(section.place(), "missing one of cert or cert_file: TLS needs a certificate");
+            errors.add(section.position(), "missing one of cert or cert_file: TLS needs a certificate");
         }
         if (key.isEmpty()) {
-            problems.add(section.place(), "missing one of key or key_file: TLS needs the certificate's key");
+            errors.add(section.position(), "missing one of key or key_file: TLS needs the certificate's key");
         }
         if (certificate.isEmpty() || key.isEmpty()) {
             return Optional.empty();
@@ -66,50 +66,50 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
                 key.get(),
                 clientCa,
                 clientAuth,
-                names.stream().map(YamlMapping.Text::value).toList(),
+                allowedNames.stream().map(YamlMapping.Scalar::value).toList(),
                 protocols,
                 suites,
                 curves,
-                serverOrder));
+                preferServerOrder));
     }
 
     /** Reads a PEM setting that is given as a file or inline. The file takes precedence if both are set. */
-    private Optional<PemSource> pem(String fileKey, String inlineKey) {
-        Optional<YamlMapping.Text> inline = section.text(inlineKey);
-        Optional<YamlMapping.Text> name = section.text(fileKey);
+    private Optional<PemSource> readPemSource(String fileKey, String inlineKey) {
+        Optional<YamlMapping.Scalar> inline = section.readScalar(inlineKey);
+        Optional<YamlMapping.Scalar> name = section.readScalar(fileKey);
         if (name.isEmpty()) {
-            return inline.map(text -> PemSource.inline(text.place(), text.value()));
+            return inline.map(text -> PemSource.ofInline(text.position(), text.value()));
         }
-        SourcePosition place = name.get().place();
+        SourcePosition position = name.get().position();
         try {
-            Path path = place.file().toAbsolutePath().resolveSibling(name.get().value());
-            return Optional.of(PemSource.inFile(place, path));
+            Path path = position.file().toAbsolutePath().resolveSibling(name.get().value());
+            return Optional.of(PemSource.ofFile(position, path));
         } catch (InvalidPathException e) {
-            name.get().refuse("not a file name");
+            name.get().reject("not a file name");
             return Optional.empty();
         }
     }
 
-    private static ClientAuth clientAuth(YamlMapping.Text text) {
+    private static ClientAuth parseClientAuth(YamlMapping.Scalar text) {
         if (text.value().equals("RequireClientCert")) { // legacy spelling
             return ClientAuth.REQUIRE_ANY;
         }
         return Optional.of(text)
-                .filter(word -> word.isOneOf(ClientAuth.WORDS))
-                .flatMap(word -> ClientAuth.of(word.value()))
+                .filter(name -> name.checkOneOf(ClientAuth.CONFIG_NAMES))
+                .flatMap(name -> ClientAuth.of(name.value()))
                 .orElse(ClientAuth.REQUIRE_AND_VERIFY); // avoids follow-on errors for an unknown value
     }
 
-    private List<String> protocols() {
-        String min = version("min_version", PROTOCOLS.firstKey());
-        String max = version("max_version", PROTOCOLS.lastKey());
+    private List<String> readProtocols() {
+        String min = readVersion("min_version", PROTOCOLS.firstKey());
+        String max = readVersion("max_version", PROTOCOLS.lastKey());
         if (max.compareTo(PROTOCOLS.firstKey()) < 0) {
-            section.refuse("max_version", "Java does not support TLS 1.0 and 1.1; expected TLS12 or TLS13");
+            section.reject("max_version", "Java does not support TLS 1.0 and 1.1; expected TLS12 or TLS13");
         } else if (min.compareTo(max) > 0) {
-            section.refuse("min_version", "is newer than max_version, " + max);
+            section.reject("min_version", "is newer than max_version, " + max);
         } else if (min.compareTo(PROTOCOLS.firstKey()) < 0) {
-            problems.warn(
-                    section.placeOf("min_version"),
+            errors.addWarning(
+                    section.positionOf("min_version"),
                     "min_version: Java does not support TLS 1.0 and 1.1; clients need TLS 1.2");
         }
         return PROTOCOLS.entrySet().stream()
@@ -119,44 +119,44 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> problems)
                 .toList();
     }
 
-    private String version(String key, String otherwise) {
-        return section.text(key)
-                .filter(text -> text.isOneOf(VERSIONS))
-                .map(YamlMapping.Text::value)
-                .orElse(otherwise);
+    private String readVersion(String key, String defaultVersion) {
+        return section.readScalar(key)
+                .filter(text -> text.checkOneOf(VERSIONS))
+                .map(YamlMapping.Scalar::value)
+                .orElse(defaultVersion);
     }
 
-    private List<String> cipherSuites(List<String> protocols) {
-        List<YamlMapping.Text> words = section.list("cipher_suites").stream()
-                .filter(text -> text.isOneOf(CipherSuites.KNOWN))
+    private List<String> readCipherSuites(List<String> protocols) {
+        List<YamlMapping.Scalar> suiteNames = section.readScalarList("cipher_suites").stream()
+                .filter(text -> text.checkOneOf(CipherSuites.KNOWN_SUITES))
                 .toList();
         List<String> suites = new ArrayList<>();
-        if (words.isEmpty()) {
+        if (suiteNames.isEmpty()) {
             return suites;
         }
         if (protocols.contains(PROTOCOLS.get("TLS13"))) {
-            suites.addAll(CipherSuites.OF_TLS13); // not configurable in Go
+            suites.addAll(CipherSuites.TLS13_SUITES); // not configurable in Go
         }
-        for (YamlMapping.Text word : words) {
-            if (!CipherSuites.isSupported(word.value())) {
-                problems.warn(word.place(), "cipher_suites: this version of Java does not support " + word.value());
-            } else if (!CipherSuites.OF_TLS13.contains(word.value())) {
-                suites.add(word.value());
+        for (YamlMapping.Scalar name : suiteNames) {
+            if (!CipherSuites.isSupported(name.value())) {
+                errors.addWarning(name.position(), "cipher_suites: this version of Java does not support " + name.value());
+            } else if (!CipherSuites.TLS13_SUITES.contains(name.value())) {
+                suites.add(name.value());
             }
         }
         if (suites.isEmpty()) {
-            section.refuse("cipher_suites", "none of these can be used");
+            section.reject("cipher_suites", "none of these can be used");
         }
         return suites;
     }
 
-    private List<String> curves() {
-        List<String> curves = section.list("curve_preferences").stream()
-                .filter(text -> text.isOneOf(Curves.JDK_NAMES.keySet()))
+    private List<String> readCurves() {
+        List<String> curves = section.readScalarList("curve_preferences").stream()
+                .filter(text -> text.checkOneOf(Curves.JDK_NAMES.keySet()))
                 .map(text -> Curves.JDK_NAMES.get(text.value()))
                 .toList();
         if (!curves.isEmpty() && !Curves.areSupported(curves)) {
-            section.refuse("curve_preferences", Curves.unsupported(curves));
+            section.reject("curve_preferences", Curves.unsupportedMessage(curves));
         }
         return curves;
     }

@@ -43,7 +43,7 @@ public record WebConfig(
      *     name
      * @param cipherSuites the enabled cipher suites, or empty for the JDK defaults
      * @param curves the enabled curves, or empty for the JDK defaults
-     * @param serverOrder true if the server's cipher suite order takes precedence over the client's
+     * @param preferServerOrder true if the server's cipher suite order takes precedence over the client's
      */
     public record Tls(
             PemSource certificate,
@@ -54,7 +54,7 @@ public record WebConfig(
             List<String> protocols,
             List<String> cipherSuites,
             List<String> curves,
-            boolean serverOrder) {
+            boolean preferServerOrder) {
         public Tls {
             clientAllowedNames = List.copyOf(clientAllowedNames);
             protocols = List.copyOf(protocols);
@@ -65,11 +65,11 @@ public record WebConfig(
         /** Sets the curves, and the order of the cipher suites, for one connection. */
         public void applyPreferences(SSLParameters parameters) {
             if (cipherSuites.isEmpty()) { // an explicit list may exist for compliance
-                List<String> suites = CipherOrder.fastestFirst(List.of(parameters.getCipherSuites()));
+                List<String> suites = CipherOrder.sortFastestFirst(List.of(parameters.getCipherSuites()));
                 parameters.setCipherSuites(suites.toArray(String[]::new));
             }
-            parameters.setUseCipherSuitesOrder(serverOrder);
-            Curves.choose(parameters, curves);
+            parameters.setUseCipherSuitesOrder(preferServerOrder);
+            Curves.applyTo(parameters, curves);
         }
     }
 
@@ -83,6 +83,6 @@ public record WebConfig(
 
     /** Returns whether client certificates are verified, so that the names in them can be trusted. */
     public boolean verifiesClients() {
-        return tls.isPresent() && tls.get().clientAuth().verifies();
+        return tls.isPresent() && tls.get().clientAuth().verifiesCertificate();
     }
 }

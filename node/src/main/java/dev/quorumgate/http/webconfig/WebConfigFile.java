@@ -31,7 +31,7 @@ public final class WebConfigFile implements Closeable {
     private final SingleThreadExecutor thread = new SingleThreadExecutor("web-config");
 
     private volatile State state = new State(WebConfig.NONE, Optional.empty());
-    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<String> reloadError = Optional.empty();
 
     /**
      * The last valid web configuration.
@@ -51,18 +51,18 @@ public final class WebConfigFile implements Closeable {
      * @throws InvalidWebConfigException if a file is invalid; lists all errors
      */
     public static WebConfigFile open(Optional<Path> file) throws InvalidWebConfigException {
-        WebConfigFile opened = new WebConfigFile(file);
+        WebConfigFile configFile = new WebConfigFile(file);
         if (file.isPresent()) {
-            ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
-            WebConfig config = opened.config(file.get(), problems);
-            Optional<TlsMaterial> material = opened.material(config, problems);
-            if (!problems.isEmpty()) {
-                throw new InvalidWebConfigException(problems.all());
+            ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
+            WebConfig config = configFile.loadConfig(file.get(), errors);
+            Optional<TlsMaterial> material = configFile.loadTlsMaterial(config, errors);
+            if (!errors.isEmpty()) {
+                throw new InvalidWebConfigException(errors.errors());
             }
             config.warnings().forEach(logger::warn);
-            opened.state = new State(config, material);
+            configFile.state = new State(config, material);
         }
-        return opened;
+        return configFile;
     }
 
     public State state() {
@@ -70,14 +70,14 @@ public final class WebConfigFile implements Closeable {
     }
 
     /** Returns why the last reload failed, or empty if the current files are valid. */
-    public Optional<String> problem() {
-        return problem;
+    public Optional<String> reloadError() {
+        return reloadError;
     }
 
     /** Returns a warning if the certificate in use has expired or is not yet valid. */
     public Optional<String> expiryWarning() {
         return state.tls()
-                .flatMap(tls -> tls.path().problemAt(Instant.now()))
+                .flatMap(tls -> tls.certificateChain().validityErrorAt(Instant.now()))
                 .map(message ->
                         "--web.config.file: " + message + ", so clients that verify it cannot connect; renew it");
     }
@@ -88,10 +88,10 @@ public final class WebConfigFile implements Closeable {
     }
 
     /** Starts watching the files for changes, until {@link #close} is called. */
-    public void follow() {
+    public void startWatching() {
         if (file.isPresent()) {
             expiryWarning().ifPresent(logger::warn);
-            thread.every(FileWatcher.PERIOD_MILLIS, watcher::check);
+            thread.schedulePeriodically(FileWatcher.PERIOD_MILLIS, watcher::poll);
         }
     }
 
@@ -101,45 +101,45 @@ public final class WebConfigFile implements Closeable {
     }
 
     private void reload() {
-        Path changed = file.orElseThrow();
-        State before = state;
-        ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
-        WebConfig config = config(changed, problems);
+        Path path = file.orElseThrow();
+        State previous = state;
+        ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
+        WebConfig config = loadConfig(path, errors);
         // A truncated file is often still valid, and must not disable authentication.
-        if (!before.config().passwords().isEmpty() && config.passwords().isEmpty() && problems.isEmpty()) {
-            problems.add(
-                    SourcePosition.beginOf(changed),
+        if (!previous.config().passwords().isEmpty() && config.passwords().isEmpty() && errors.isEmpty()) {
+            errors.add(
+                    SourcePosition.startOf(path),
                     "basic_auth_users has no users any more; restart the node to disable basic auth");
         }
-        if (!problems.isEmpty()) {
-            problem = problem(problems);
+        if (!errors.isEmpty()) {
+            reloadError = formatErrors(errors);
             logger.error(
                     "the web configuration is invalid; the node keeps the last valid one{}: {}",
-                    before.config().passwords().isEmpty() ? ", which does not require basic auth" : "",
-                    problems);
+                    previous.config().passwords().isEmpty() ? ", which does not require basic auth" : "",
+                    errors);
             return;
         }
-        warnOfRestart(before.config(), config);
-        Optional<TlsMaterial> material = material(config, problems);
-        if (!problems.isEmpty()) {
-            logger.error("the new certificates are unusable; the node keeps the old ones: {}", problems);
+        warnIfRestartRequired(previous.config(), config);
+        Optional<TlsMaterial> material = loadTlsMaterial(config, errors);
+        if (!errors.isEmpty()) {
+            logger.error("the new certificates are unusable; the node keeps the old ones: {}", errors);
         }
-        boolean isRepaired = problem.isPresent() && problems.isEmpty();
-        problem = problem(problems);
+        boolean isRepaired = reloadError.isPresent() && errors.isEmpty();
+        reloadError = formatErrors(errors);
         State next = material.isEmpty()
-                ? new State(withTls(config, before.config().tls()), before.tls())
+                ? new State(withTls(config, previous.config().tls()), previous.tls())
                 : new State(config, material);
-        if (!next.equals(before) || isRepaired) {
+        if (!next.equals(previous) || isRepaired) {
             config.warnings().forEach(logger::warn);
             state = next;
             expiryWarning().ifPresent(logger::warn);
             listeners.forEach(listener -> listener.accept(next));
-            logger.atInfo().addKeyValue("file", changed).log("web configuration reloaded");
+            logger.atInfo().addKeyValue("file", path).log("web configuration reloaded");
         }
     }
 
-    private static Optional<String> problem(ValidationErrors<SourcePosition> problems) {
-        return !problems.isEmpty() ? Optional.of(problems.toString()) : Optional.empty();
+    private static Optional<String> formatErrors(ValidationErrors<SourcePosition> errors) {
+        return !errors.isEmpty() ? Optional.of(errors.toString()) : Optional.empty();
     }
 
     private static WebConfig withTls(WebConfig config, Optional<WebConfig.Tls> tls) {
@@ -147,21 +147,21 @@ public final class WebConfigFile implements Closeable {
                 tls, config.http2(), config.headers(), config.rateLimit(), config.passwords(), config.warnings());
     }
 
-    private static void warnOfRestart(WebConfig before, WebConfig config) {
-        if (before.tls().isPresent() != config.tls().isPresent()) {
+    private static void warnIfRestartRequired(WebConfig previous, WebConfig config) {
+        if (previous.tls().isPresent() != config.tls().isPresent()) {
             logger.warn("to turn TLS on or off, restart the node");
         }
-        if (before.http2() != config.http2() || !before.rateLimit().equals(config.rateLimit())) {
+        if (previous.http2() != config.http2() || !previous.rateLimit().equals(config.rateLimit())) {
             logger.warn("to change http2 or rate_limit, restart the node");
         }
     }
 
-    private WebConfig config(Path path, ValidationErrors<SourcePosition> problems) {
+    private WebConfig loadConfig(Path path, ValidationErrors<SourcePosition> errors) {
         watcher.watch(List.of(path));
         try {
-            return WebConfigReader.read(BoundedFileReader.text(path), path, problems);
+            return WebConfigReader.read(BoundedFileReader.readText(path), path, errors);
         } catch (IOException e) {
-            problems.add(SourcePosition.beginOf(path), String.valueOf(e.getMessage()));
+            errors.add(SourcePosition.startOf(path), String.valueOf(e.getMessage()));
             return WebConfig.NONE;
         }
     }
@@ -170,14 +170,14 @@ public final class WebConfigFile implements Closeable {
      * Loads the certificates and key, and watches their files. Invalid files are watched too, because they may be
      * written or repaired later.
      */
-    private Optional<TlsMaterial> material(WebConfig config, ValidationErrors<SourcePosition> problems) {
+    private Optional<TlsMaterial> loadTlsMaterial(WebConfig config, ValidationErrors<SourcePosition> errors) {
         return config.tls().flatMap(tls -> {
             watcher.watch(Stream.of(Optional.of(tls.certificate()), Optional.of(tls.key()), tls.clientCa())
                     .flatMap(Optional::stream)
                     .flatMap(source -> source.file().stream())
                     .toList());
-            return TlsMaterial.load(tls, problems)
-                    .map(loaded -> keepValidCertificate(loaded, tls.certificate(), problems));
+            return TlsMaterial.load(tls, errors)
+                    .map(loaded -> keepValidCertificate(loaded, tls.certificate(), errors));
         });
     }
 
@@ -187,30 +187,30 @@ public final class WebConfigFile implements Closeable {
      * since clients that skip verification accept it.
      */
     private TlsMaterial keepValidCertificate(
-            TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> problems) {
+            TlsMaterial loaded, PemSource source, ValidationErrors<SourcePosition> errors) {
         if (state.tls().isEmpty()) {
             return loaded;
         }
         TlsMaterial current = state.tls().get();
-        CertificateChain before = current.path();
+        CertificateChain previous = current.certificateChain();
         CertificateChain next =
-                CertificateChain.to(List.of(before.ca()), loaded.path().certificates());
+                CertificateChain.buildPathTo(List.of(previous.caName()), loaded.certificateChain().certificates());
         Instant now = Instant.now();
-        if (!before.isValidAt(now) || !next.ca().equals(before.ca())) {
+        if (!previous.isValidAt(now) || !next.caName().equals(previous.caName())) {
             // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.
-            before = new CertificateChain(List.of(before.leaf()));
+            previous = new CertificateChain(List.of(previous.leaf()));
             next = new CertificateChain(List.of(next.leaf()));
         }
-        Optional<String> invalid = next.problemAt(now);
-        if (invalid.isEmpty() || !before.isValidAt(now)) {
+        Optional<String> validityError = next.validityErrorAt(now);
+        if (validityError.isEmpty() || !previous.isValidAt(now)) {
             return loaded;
         }
         String name = source.file().map(path -> "'" + path + "'").orElse("it");
         if (now.isAfter(next.expiry())) {
-            problems.add(source.place(), invalid.get() + "; replace " + name);
+            errors.add(source.position(), validityError.get() + "; replace " + name);
         } else {
-            problems.add(source.place(), invalid.get() + "; the node loads " + name + " at that time");
-            watcher.reloadAt(next.start());
+            errors.add(source.position(), validityError.get() + "; the node loads " + name + " at that time");
+            watcher.reloadAt(next.validFrom());
         }
         return new TlsMaterial(current.credentials(), loaded.clientCaCerts());
     }

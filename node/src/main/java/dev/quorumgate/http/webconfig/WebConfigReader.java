@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /**
  * Parses the {@code --web.config.file}, which has the same format as in the Pushgateway and the Prometheus exporters.
  */
-record WebConfigReader(ValidationErrors<SourcePosition> problems) {
+record WebConfigReader(ValidationErrors<SourcePosition> errors) {
     /** The response headers that the file may set, with their allowed values. An empty list allows any value. */
     private static final SortedMap<String, List<String>> HEADERS = new TreeMap<>(Map.of(
             "Strict-Transport-Security", List.of(),
@@ -51,40 +51,40 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
      *
      * @param file the source of the text; relative paths are resolved against its directory
      */
-    static WebConfig read(String text, Path file, ValidationErrors<SourcePosition> problems) {
-        return YamlFile.root(text, file, "basic_auth_users", problems)
-                .map(root -> new WebConfigReader(problems).config(root))
+    static WebConfig read(String text, Path file, ValidationErrors<SourcePosition> errors) {
+        return YamlFile.parseRoot(text, file, "basic_auth_users", errors)
+                .map(root -> new WebConfigReader(errors).readConfig(root))
                 .orElse(WebConfig.NONE);
     }
 
-    private WebConfig config(YamlMapping root) {
+    private WebConfig readConfig(YamlMapping root) {
         Optional<WebConfig.Tls> tls =
-                root.section("tls_server_config").flatMap(section -> new TlsReader(section, problems).read());
-        Optional<YamlMapping> http = root.section("http_server_config");
-        boolean http2 = http.map(section -> section.bool("http2", true)).orElse(true);
-        SortedMap<String, String> headers = http.map(this::headers).orElseGet(TreeMap::new);
-        Optional<WebConfig.RateLimit> rateLimit = root.section("rate_limit").flatMap(this::rateLimit);
+                root.readMapping("tls_server_config").flatMap(section -> new TlsReader(section, errors).read());
+        Optional<YamlMapping> http = root.readMapping("http_server_config");
+        boolean http2 = http.map(section -> section.readBoolean("http2", true)).orElse(true);
+        SortedMap<String, String> headers = http.map(this::readHeaders).orElseGet(TreeMap::new);
+        Optional<WebConfig.RateLimit> rateLimit = root.readMapping("rate_limit").flatMap(this::readRateLimit);
         Map<String, Secret> passwords =
-                root.section("basic_auth_users").map(this::passwords).orElse(Map.of());
-        http.ifPresent(YamlMapping::refuseOthers);
-        root.refuseOthers();
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, problems.warnings());
+                root.readMapping("basic_auth_users").map(this::readPasswordHashes).orElse(Map.of());
+        http.ifPresent(YamlMapping::rejectUnknownKeys);
+        root.rejectUnknownKeys();
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, errors.warnings());
     }
 
-    private SortedMap<String, String> headers(YamlMapping http) {
+    private SortedMap<String, String> readHeaders(YamlMapping http) {
         SortedMap<String, String> headers = new TreeMap<>();
-        Optional<YamlMapping> section = http.section("headers");
-        section.map(YamlMapping::texts).orElse(Map.of()).forEach((name, text) -> {
+        Optional<YamlMapping> section = http.readMapping("headers");
+        section.map(YamlMapping::readScalarMap).orElse(Map.of()).forEach((name, text) -> {
             List<String> allowed = HEADERS.get(name);
             if (allowed == null) {
-                problems.add(
-                        section.get().placeOf(name),
-                        "the header " + YamlValueFormatter.shown(name) + " cannot be set here; " + insteadOf(name));
+                errors.add(
+                        section.get().positionOf(name),
+                        "the header " + YamlValueFormatter.quoteOrRedact(name) + " cannot be set here; " + unsupportedHeaderHint(name));
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
-                text.refuse("expected one line of ASCII characters");
+                text.reject("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
-                text.refuse(
-                        "expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.shown(text.value()));
+                text.reject(
+                        "expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.quoteOrRedact(text.value()));
             } else if (!text.value().isEmpty()) {
                 headers.put(name, text.value());
             }
@@ -92,52 +92,52 @@ record WebConfigReader(ValidationErrors<SourcePosition> problems) {
         return headers;
     }
 
-    private static String insteadOf(String header) {
+    private static String unsupportedHeaderHint(String header) {
         return header.toLowerCase(Locale.ROOT).startsWith("access-control-")
                 ? "to let web pages of other origins push, start the node with --web.cors.origin"
-                : YamlValueFormatter.guess(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
+                : YamlValueFormatter.suggestSpelling(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
     }
 
-    private Optional<WebConfig.RateLimit> rateLimit(YamlMapping section) {
-        Optional<Duration> interval = section.text("interval")
-                .flatMap(text -> text.parsed(Quantities::duration, "a duration with a unit, such as 100ms or 1s"))
+    private Optional<WebConfig.RateLimit> readRateLimit(YamlMapping section) {
+        Optional<Duration> interval = section.readScalar("interval")
+                .flatMap(text -> text.parse(Quantities::parseDuration, "a duration with a unit, such as 100ms or 1s"))
                 .filter(duration -> !duration.isZero());
-        Optional<YamlMapping.Text> burst = section.text("burst");
+        Optional<YamlMapping.Scalar> burst = section.readScalar("burst");
         // An invalid burst counts as 1, to avoid follow-on errors.
-        int atOnce = burst.flatMap(text -> text.parsed(WebConfigReader::burst, "a number from 0 to " + BURST_MAX))
+        int burstSize = burst.flatMap(text -> text.parse(WebConfigReader::parseBurst, "a number from 0 to " + BURST_MAX))
                 .orElse(burst.isEmpty() ? 0 : 1);
-        section.refuseOthers();
-        if (interval.isPresent() && atOnce == 0) {
-            problems.add(
-                    burst.map(YamlMapping.Text::place).orElse(section.place()),
+        section.rejectUnknownKeys();
+        if (interval.isPresent() && burstSize == 0) {
+            errors.add(
+                    burst.map(YamlMapping.Scalar::position).orElse(section.position()),
                     "burst: expected at least 1; otherwise every request would be rejected");
         }
-        return interval.map(each -> new WebConfig.RateLimit(each, atOnce));
+        return interval.map(each -> new WebConfig.RateLimit(each, burstSize));
     }
 
-    private static Optional<Integer> burst(String text) {
+    private static Optional<Integer> parseBurst(String text) {
         return Optional.of(text)
                 .filter(digits -> digits.matches("\\d{1,7}"))
                 .map(Integer::valueOf)
                 .filter(burst -> burst <= BURST_MAX);
     }
 
-    private Map<String, Secret> passwords(YamlMapping users) {
+    private Map<String, Secret> readPasswordHashes(YamlMapping users) {
         Map<String, Secret> passwords = new HashMap<>();
-        users.texts().forEach((name, hash) -> {
+        users.readScalarMap().forEach((name, hash) -> {
             Matcher matcher = BCRYPT.matcher(hash.value());
             int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
             if (name.isEmpty() || name.contains(":")) {
-                problems.add(users.placeOf(name), "a username must not be empty or contain a colon");
-            } else if (SaltedSha256.isOne(hash.value())) {
+                errors.add(users.positionOf(name), "a username must not be empty or contain a colon");
+            } else if (SaltedSha256.isValidHash(hash.value())) {
                 passwords.put(name, new Secret(hash.value()));
             } else if (cost < BCRYPT_COST_MIN) {
-                problems.add(
-                        hash.place(),
+                errors.add(
+                        hash.position(),
                         "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' generates one");
             } else if (cost > BCRYPT_COST_MAX) {
-                problems.add(
-                        hash.place(),
+                errors.add(
+                        hash.position(),
                         "a bcrypt hash of cost " + cost + " takes too long to check; use a cost of at most "
                                 + BCRYPT_COST_MAX);
             } else {

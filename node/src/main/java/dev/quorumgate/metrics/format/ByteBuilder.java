@@ -29,11 +29,11 @@ public final class ByteBuilder {
      * Creates a fixed-capacity builder. When an append does not fit, the builder first passes its content to
      * {@code drain} and clears itself. The same appends to an empty builder always produce the same chunks.
      */
-    public static ByteBuilder draining(int capacity, Consumer<ByteBuilder> drain) {
+    public static ByteBuilder withDrain(int capacity, Consumer<ByteBuilder> drain) {
         return new ByteBuilder(capacity, drain);
     }
 
-    /** Passes any buffered bytes to the consumer given to {@link #draining}, and clears the builder. */
+    /** Passes any buffered bytes to the consumer given to {@link #withDrain}, and clears the builder. */
     public void drain() {
         if (length > 0) {
             Objects.requireNonNull(drain).accept(this);
@@ -73,8 +73,8 @@ public final class ByteBuilder {
 
     public ByteBuilder append(byte[] source, int from, int to) {
         if (drain != null && to - from > bytes.length) {
-            for (int at = from; at < to; at += bytes.length) {
-                append(source, at, at + Math.min(bytes.length, to - at));
+            for (int offset = from; offset < to; offset += bytes.length) {
+                append(source, offset, offset + Math.min(bytes.length, to - offset));
             }
             return this;
         }
@@ -97,17 +97,17 @@ public final class ByteBuilder {
         if (text.length() <= CHARS_MAX) {
             return append(text.getBytes(StandardCharsets.UTF_8));
         }
-        inUtf8(text, this::append);
+        encodeUtf8InChunks(text, this::append);
         return this;
     }
 
     /** Encodes a string as UTF-8 in small chunks, so that a long string is never copied as a whole. */
-    public static void inUtf8(String text, Consumer<byte[]> parts) {
+    public static void encodeUtf8InChunks(String text, Consumer<byte[]> chunkConsumer) {
         int from = 0;
         while (from < text.length()) {
             int to = Math.min(from + CHARS_MAX, text.length());
             to += to < text.length() && Character.isLowSurrogate(text.charAt(to)) ? 1 : 0;
-            parts.accept(text.substring(from, to).getBytes(StandardCharsets.UTF_8));
+            chunkConsumer.accept(text.substring(from, to).getBytes(StandardCharsets.UTF_8));
             from = to;
         }
     }
@@ -117,8 +117,8 @@ public final class ByteBuilder {
         length--;
     }
 
-    public void cutTo(int bytes) {
-        length = bytes;
+    public void truncate(int newLength) {
+        length = newLength;
     }
 
     /** Appends a number, formatted as in the text exposition formats. */
@@ -144,17 +144,17 @@ public final class ByteBuilder {
      * Grows or drains the buffer if necessary, so that the given number of bytes can be appended contiguously to the
      * {@link #array}.
      */
-    public void reserve(int more) {
-        if (more > bytes.length - length) {
-            makeRoom(more);
+    public void reserve(int extraBytes) {
+        if (extraBytes > bytes.length - length) {
+            drainOrGrow(extraBytes);
         }
     }
 
-    private void makeRoom(int more) {
+    private void drainOrGrow(int extraBytes) {
         if (drain != null) {
             drain();
         }
-        int needed = Math.addExact(length, more);
+        int needed = Math.addExact(length, extraBytes);
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(Math.max(needed, bytes.length * 2L), Integer.MAX_VALUE - 8));
         }

@@ -11,22 +11,22 @@ public final class Counts {
     private Counts() {}
 
     /** Returns whether the integer part of a non-negative count fits in an unsigned 64-bit integer. */
-    public static boolean fits(double count) {
+    public static boolean fitsInUint64(double count) {
         return count < END;
     }
 
     /** Returns whether a non-negative count is exactly an unsigned 64-bit integer. */
     public static boolean isInteger(double count) {
-        return fits(count) && Math.rint(count) == count;
+        return fitsInUint64(count) && Math.rint(count) == count;
     }
 
-    /** Truncates a count to an unsigned 64-bit integer. The count must be {@linkplain #fits in range}. */
+    /** Truncates a count to an unsigned 64-bit integer. The count must be {@linkplain #fitsInUint64 in range}. */
     public static long toUnsigned(double count) {
         return count < SIGNED_END ? (long) count : (long) (count - SIGNED_END) + Long.MIN_VALUE;
     }
 
     /** Returns the sum of two unsigned integers, or the maximum unsigned value on overflow. */
-    public static long add(long a, long b) {
+    public static long saturatedAdd(long a, long b) {
         long sum = a + b;
         return Long.compareUnsigned(sum, a) < 0 ? -1 : sum;
     }

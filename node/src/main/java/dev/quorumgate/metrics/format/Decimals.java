@@ -31,9 +31,9 @@ public final class Decimals {
         }
     }
 
-    private static final byte[] NAN = ascii("NaN");
-    private static final byte[] INFINITY = ascii("+Inf");
-    private static final byte[] NEGATIVE_INFINITY = ascii("-Inf");
+    private static final byte[] NAN = toAsciiBytes("NaN");
+    private static final byte[] INFINITY = toAsciiBytes("+Inf");
+    private static final byte[] NEGATIVE_INFINITY = toAsciiBytes("-Inf");
 
     private Decimals() {}
 
@@ -43,22 +43,22 @@ public final class Decimals {
      * @param out the destination, with at least {@link #LENGTH_MAX} bytes available from the offset
      * @return the offset after the number
      */
-    public static int write(double value, byte[] out, int at) {
+    public static int write(double value, byte[] out, int offset) {
         double magnitude = Math.abs(value);
         if (!(magnitude <= Double.MAX_VALUE)) {
-            return writeSpecial(value, out, at);
+            return writeNonFinite(value, out, offset);
         }
-        int start = at;
+        int start = offset;
         if (value < 0) {
             out[start++] = '-';
         }
-        long whole = (long) magnitude;
-        if (whole == magnitude && magnitude < EXACT_WHOLE_END) {
-            return whole < PLAIN_WHOLE_END ? writeDigits(whole, out, start) : lay(whole, 0, out, start);
+        long integerPart = (long) magnitude;
+        if (integerPart == magnitude && magnitude < EXACT_WHOLE_END) {
+            return integerPart < PLAIN_WHOLE_END ? writeDigits(integerPart, out, start) : writeDecimal(integerPart, 0, out, start);
         }
         long bits = Double.doubleToRawLongBits(magnitude);
-        int exponent = ShortestDecimal.exponent(bits);
-        return lay(ShortestDecimal.digits(bits, exponent), exponent, out, start);
+        int exponent = ShortestDecimal.decimalExponent(bits);
+        return writeDecimal(ShortestDecimal.decimalDigits(bits, exponent), exponent, out, start);
     }
 
     /** Returns the output of {@link #write} as a string. */
@@ -67,14 +67,14 @@ public final class Decimals {
         return new String(text, 0, write(value, text, 0), StandardCharsets.ISO_8859_1);
     }
 
-    private static int writeSpecial(double value, byte[] out, int at) {
-        byte[] word = Double.isNaN(value) ? NAN : value > 0 ? INFINITY : NEGATIVE_INFINITY;
-        System.arraycopy(word, 0, out, at, word.length);
-        return at + word.length;
+    private static int writeNonFinite(double value, byte[] out, int offset) {
+        byte[] literal = Double.isNaN(value) ? NAN : value > 0 ? INFINITY : NEGATIVE_INFINITY;
+        System.arraycopy(literal, 0, out, offset, literal.length);
+        return offset + literal.length;
     }
 
     /** Writes {@code digits * 10^exponent} in plain or scientific notation. */
-    private static int lay(long digits, int exponent, byte[] out, int at) {
+    private static int writeDecimal(long digits, int exponent, byte[] out, int offset) {
         long significant = digits;
         int power = exponent;
         while (significant % 10 == 0) {
@@ -82,39 +82,39 @@ public final class Decimals {
             power++;
         }
         // Leave one byte free in front, so that the digits before the decimal point can shift left.
-        int end = writeDigits(significant, out, at + 1);
-        int count = end - at - 1;
-        int first = power + count - 1;
-        if (first < PLAIN_EXPONENT_MIN || first > PLAIN_EXPONENT_MAX) {
-            out[at] = out[at + 1];
-            out[at + 1] = '.';
-            return writeExponent(first, out, count == 1 ? at + 1 : end);
+        int end = writeDigits(significant, out, offset + 1);
+        int count = end - offset - 1;
+        int leadingExponent = power + count - 1;
+        if (leadingExponent < PLAIN_EXPONENT_MIN || leadingExponent > PLAIN_EXPONENT_MAX) {
+            out[offset] = out[offset + 1];
+            out[offset + 1] = '.';
+            return writeExponent(leadingExponent, out, count == 1 ? offset + 1 : end);
         }
-        if (first < 0) {
-            return layBelowOne(first, count, out, at);
+        if (leadingExponent < 0) {
+            return insertLeadingZeros(leadingExponent, count, out, offset);
         }
         // The number has a fraction, because small integers never reach this method.
-        System.arraycopy(out, at + 1, out, at, first + 1);
-        out[at + first + 1] = '.';
+        System.arraycopy(out, offset + 1, out, offset, leadingExponent + 1);
+        out[offset + leadingExponent + 1] = '.';
         return end;
     }
 
     /** Inserts {@code 0.} and leading zeros before digits that were already written one byte after the offset. */
-    private static int layBelowOne(int first, int count, byte[] out, int at) {
-        int zeros = 1 - first;
-        System.arraycopy(out, at + 1, out, at + zeros, count);
+    private static int insertLeadingZeros(int leadingExponent, int count, byte[] out, int offset) {
+        int zeros = 1 - leadingExponent;
+        System.arraycopy(out, offset + 1, out, offset + zeros, count);
         for (int i = 0; i < zeros; i++) {
-            out[at + i] = '0';
+            out[offset + i] = '0';
         }
-        out[at + 1] = '.';
-        return at + zeros + count;
+        out[offset + 1] = '.';
+        return offset + zeros + count;
     }
 
-    private static int writeExponent(int exponent, byte[] out, int at) {
+    private static int writeExponent(int exponent, byte[] out, int offset) {
         int magnitude = Math.abs(exponent);
-        out[at] = 'e';
-        out[at + 1] = (byte) (exponent < 0 ? '-' : '+');
-        int end = at + 2;
+        out[offset] = 'e';
+        out[offset + 1] = (byte) (exponent < 0 ? '-' : '+');
+        int end = offset + 2;
         if (magnitude < 10) {
             out[end++] = '0';
         }
@@ -122,8 +122,8 @@ public final class Decimals {
     }
 
     /** Writes a non-negative integer, and returns the offset after it. */
-    private static int writeDigits(long number, byte[] out, int at) {
-        int end = at + length(number);
+    private static int writeDigits(long number, byte[] out, int offset) {
+        int end = offset + digitCount(number);
         int position = end;
         long rest = number;
         // Do most of the work in ints, whose division is much cheaper.
@@ -144,13 +144,13 @@ public final class Decimals {
         return end;
     }
 
-    private static int length(long number) {
+    private static int digitCount(long number) {
         // 1233 / 4096 approximates log10(2), so the estimate is exact or one too high.
         int length = (((Long.SIZE - Long.numberOfLeadingZeros(number | 1)) * 1233) >> 12) + 1;
         return number < LEAST_OF_LENGTH[length] ? length - 1 : length;
     }
 
-    private static byte[] ascii(String text) {
+    private static byte[] toAsciiBytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 }

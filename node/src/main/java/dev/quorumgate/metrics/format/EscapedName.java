@@ -23,8 +23,8 @@ public final class EscapedName {
     }
 
     /** Unescapes a name, or returns it unchanged if any escape is malformed. */
-    static String unescape(String written) {
-        return written.startsWith(PREFIX) ? new EscapedName(written).unescape() : written;
+    static String unescape(String rawName) {
+        return rawName.startsWith(PREFIX) ? new EscapedName(rawName).unescape() : rawName;
     }
 
     private String unescape() {
@@ -53,7 +53,7 @@ public final class EscapedName {
         }
         int codePoint = 0;
         for (; position < end; position++) {
-            int digit = hexDigit(escaped.charAt(position));
+            int digit = parseHexDigit(escaped.charAt(position));
             if (digit < 0) {
                 return false;
             }
@@ -71,7 +71,7 @@ public final class EscapedName {
      * Returns the value of an ASCII hexadecimal digit, or -1. {@link Character#digit} alone would accept digits of all
      * scripts.
      */
-    private static int hexDigit(char c) {
+    private static int parseHexDigit(char c) {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }
 }

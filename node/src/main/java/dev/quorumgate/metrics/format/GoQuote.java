@@ -22,12 +22,12 @@ public final class GoQuote {
 
     public static String quote(byte[] bytes, int from, int to) {
         StringBuilder quoted = new StringBuilder("\"");
-        for (int at = from; at < to; ) {
+        for (int offset = from; offset < to; ) {
             if (quoted.length() > LENGTH_MAX) {
                 quoted.append('…');
                 break;
             }
-            at += appendAt(quoted, bytes, at, to, '"');
+            offset += appendCharAt(quoted, bytes, offset, to, '"');
         }
         return quoted.append('"').toString();
     }
@@ -36,18 +36,18 @@ public final class GoQuote {
      * Appends the UTF-8 character or malformed byte at an offset, escaped if necessary. Returns the number of bytes
      * consumed.
      */
-    public static int appendAt(StringBuilder out, byte[] bytes, int at, int to) {
-        return appendAt(out, bytes, at, to, NO_QUOTE);
+    public static int appendCharAt(StringBuilder out, byte[] bytes, int offset, int to) {
+        return appendCharAt(out, bytes, offset, to, NO_QUOTE);
     }
 
-    private static int appendAt(StringBuilder out, byte[] bytes, int at, int to, char quote) {
-        int codePoint = Utf8.codePointAt(bytes, at, to);
+    private static int appendCharAt(StringBuilder out, byte[] bytes, int offset, int to, char quote) {
+        int codePoint = Utf8.codePointAt(bytes, offset, to);
         if (codePoint < 0) {
-            appendByte(out, bytes[at]);
+            appendByte(out, bytes[offset]);
             return 1;
         }
         append(out, codePoint, quote);
-        return Utf8.length(codePoint);
+        return Utf8.encodedLength(codePoint);
     }
 
     /** Quotes a byte as the character with the same code point, as Go does. */

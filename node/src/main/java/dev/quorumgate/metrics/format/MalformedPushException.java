@@ -23,15 +23,15 @@ public final class MalformedPushException extends Exception {
      * @param details further lines, with the position of the error and the remedy; empty lines are omitted
      */
     public MalformedPushException(String message, String... details) {
-        this(text(message, details));
+        this(joinLines(message, details));
     }
 
     /** Returns a copy of this exception with a line appended to the message. */
-    public MalformedPushException with(String detail) {
+    public MalformedPushException withDetail(String detail) {
         return new MalformedPushException(String.valueOf(getMessage()), detail);
     }
 
-    private static String text(String message, String... details) {
+    private static String joinLines(String message, String... details) {
         StringBuilder text = new StringBuilder(message);
         for (String detail : details) {
             if (!detail.isEmpty()) {

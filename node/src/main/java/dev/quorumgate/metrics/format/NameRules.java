@@ -10,62 +10,62 @@ public enum NameRules {
     /** Allows ASCII letters, digits and underscores, but no leading digit. Metric names may also contain colons. */
     LEGACY {
         @Override
-        public boolean allowsMetric(String name) {
-            return isLegacy(name, true);
+        public boolean isValidMetricName(String name) {
+            return isLegacyName(name, true);
         }
 
         @Override
-        public boolean allowsLabel(String name) {
-            return isLegacy(name, false);
+        public boolean isValidLabelName(String name) {
+            return isLegacyName(name, false);
         }
 
         @Override
-        public String labelInPath(String written) {
-            return written;
+        public String decodePathLabelName(String segment) {
+            return segment;
         }
     },
 
     /** Allows any non-empty string without unpaired surrogates. */
     UTF8 {
         @Override
-        public boolean allowsMetric(String name) {
+        public boolean isValidMetricName(String name) {
             return !name.isEmpty() && Utf16.isWellFormed(name);
         }
 
         @Override
-        public boolean allowsLabel(String name) {
+        public boolean isValidLabelName(String name) {
             return !name.isEmpty() && Utf16.isWellFormed(name);
         }
 
         @Override
-        public String labelInPath(String written) {
-            return EscapedName.unescape(written);
+        public String decodePathLabelName(String segment) {
+            return EscapedName.unescape(segment);
         }
     };
 
-    public abstract boolean allowsMetric(String name);
+    public abstract boolean isValidMetricName(String name);
 
-    public abstract boolean allowsLabel(String name);
+    public abstract boolean isValidLabelName(String name);
 
     /** Decodes a label name from a URL path segment, without validating the result. */
-    public abstract String labelInPath(String written);
+    public abstract String decodePathLabelName(String segment);
 
     /** Returns whether a legacy (ASCII) name may start with the given character. */
-    public static boolean isStart(int c, boolean colonAllowed) {
+    public static boolean isLegacyNameStart(int c, boolean colonAllowed) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c == ':' && colonAllowed);
     }
 
     /** Returns whether a legacy (ASCII) name may contain the given character after its first position. */
-    public static boolean isContinuation(int c, boolean colonAllowed) {
-        return isStart(c, colonAllowed) || (c >= '0' && c <= '9');
+    public static boolean isLegacyNamePart(int c, boolean colonAllowed) {
+        return isLegacyNameStart(c, colonAllowed) || (c >= '0' && c <= '9');
     }
 
-    private static boolean isLegacy(String name, boolean colonAllowed) {
-        if (name.isEmpty() || !isStart(name.charAt(0), colonAllowed)) {
+    private static boolean isLegacyName(String name, boolean colonAllowed) {
+        if (name.isEmpty() || !isLegacyNameStart(name.charAt(0), colonAllowed)) {
             return false;
         }
         for (int i = 1; i < name.length(); i++) {
-            if (!isContinuation(name.charAt(i), colonAllowed)) {
+            if (!isLegacyNamePart(name.charAt(i), colonAllowed)) {
                 return false;
             }
         }

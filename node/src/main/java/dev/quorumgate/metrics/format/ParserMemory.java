@@ -35,7 +35,7 @@ public final class ParserMemory {
     /** The memory for a label, its two strings and its entry in {@link #labels}, excluding the characters. */
     private static final int LABEL_BYTES = 170;
 
-    private final LongConsumer take;
+    private final LongConsumer reserveMemory;
     private final @Nullable Map<LabelKey, Label> labels;
 
     /** The number of bytes that may still be charged before the worst case is reached. */
@@ -50,8 +50,8 @@ public final class ParserMemory {
         }
     }
 
-    private ParserMemory(LongConsumer take, long bytesLeft, @Nullable Map<LabelKey, Label> labels) {
-        this.take = take;
+    private ParserMemory(LongConsumer reserveMemory, long bytesLeft, @Nullable Map<LabelKey, Label> labels) {
+        this.reserveMemory = reserveMemory;
         this.bytesLeft = bytesLeft;
         this.labels = labels;
     }
@@ -59,43 +59,43 @@ public final class ParserMemory {
     /**
      * Starts the accounting for a body, and charges the memory that depends only on its length.
      *
-     * @param take called with a number of bytes before that memory is used; may throw
+     * @param reserveMemory called with a number of bytes before that memory is used; may throw
      */
-    public static ParserMemory forBody(int length, LongConsumer take) {
-        long worst = (long) (WORST_BYTES_PER_BYTE - 1) * length; // the body itself is counted already
+    public static ParserMemory forBody(int length, LongConsumer reserveMemory) {
+        long worstCaseBytes = (long) (WORST_BYTES_PER_BYTE - 1) * length; // the body itself is counted already
         if (length <= SMALL_BODY_BYTES) {
-            take.accept(worst);
+            reserveMemory.accept(worstCaseBytes);
             return UNCOUNTED;
         }
-        ParserMemory memory = new ParserMemory(take, worst, new HashMap<>());
-        memory.take((LEAST_BYTES_PER_BYTE - 1L) * length);
+        ParserMemory memory = new ParserMemory(reserveMemory, worstCaseBytes, new HashMap<>());
+        memory.charge((LEAST_BYTES_PER_BYTE - 1L) * length);
         return memory;
     }
 
     /** Charges the memory for one text line or protobuf message. */
-    public void countItem() {
-        take(ITEM_BYTES);
+    public void chargeLineOrMessage() {
+        charge(ITEM_BYTES);
     }
 
     /**
      * Returns a label with the given name and value. In a large body, equal labels share one instance and are charged
      * once.
      */
-    public Label label(String name, String value) {
+    public Label internLabel(String name, String value) {
         if (labels == null) {
             return new Label(name, value);
         }
         return labels.computeIfAbsent(new LabelKey(name, value), key -> {
-            take(LABEL_BYTES + 2L * (name.length() + value.length()));
+            charge(LABEL_BYTES + 2L * (name.length() + value.length()));
             return new Label(name, value);
         });
     }
 
-    private void take(long bytes) {
-        long counted = Math.min(bytes, bytesLeft);
-        if (counted > 0) {
-            bytesLeft -= counted;
-            take.accept(counted);
+    private void charge(long bytes) {
+        long chargedBytes = Math.min(bytes, bytesLeft);
+        if (chargedBytes > 0) {
+            bytesLeft -= chargedBytes;
+            reserveMemory.accept(chargedBytes);
         }
     }
 }

@@ -28,19 +28,19 @@ final class PowersOfTen {
                     ? BigInteger.ONE.shiftLeft(shift).divide(power)
                     : shift >= 0 ? power.shiftLeft(shift) : power.shiftRight(-shift);
             BigInteger[] halves = scaled.add(BigInteger.ONE).divideAndRemainder(half);
-            int at = 2 * (exponent - MIN_EXPONENT);
-            HALVES[at] = halves[0].longValueExact();
-            HALVES[at + 1] = halves[1].longValueExact();
+            int index = 2 * (exponent - MIN_EXPONENT);
+            HALVES[index] = halves[0].longValueExact();
+            HALVES[index + 1] = halves[1].longValueExact();
         }
     }
 
     private PowersOfTen() {}
 
-    static long high(int exponent) {
+    static long highBits(int exponent) {
         return HALVES[2 * (exponent - MIN_EXPONENT)];
     }
 
-    static long low(int exponent) {
+    static long lowBits(int exponent) {
         return HALVES[2 * (exponent - MIN_EXPONENT) + 1];
     }
 

@@ -26,37 +26,37 @@ final class ShortestDecimal {
      *
      * @param bits the raw bits of a finite, positive double
      */
-    static int exponent(long bits) {
+    static int decimalExponent(long bits) {
         int q = binaryExponent(bits);
         // The constants are log10(2) and -log10(3/4), in units of 2^-41. The rounding interval is 2^q wide, or 3/4 of
         // that.
         long width = q * 661_971_961_083L;
-        return (int) ((isDenserBelow(bits, q) ? width - 274_743_187_321L : width) >> 41);
+        return (int) ((hasAsymmetricInterval(bits, q) ? width - 274_743_187_321L : width) >> 41);
     }
 
     /**
      * Returns the digits, at most 17, of a double's shortest decimal.
      *
      * @param bits the raw bits of a finite, positive double
-     * @param exponent the result of {@link #exponent} for the same bits
+     * @param exponent the result of {@link #decimalExponent} for the same bits
      */
-    static long digits(long bits, int exponent) {
+    static long decimalDigits(long bits, int exponent) {
         int q = binaryExponent(bits);
         long c = significand(bits);
         // The double is c * 2^q. Its rounding interval runs from left to right, in units of 2^(q-2). The bounds are
         // included only if c is even, because ties round to even.
         long odd = c & 1;
         long center = 4 * c;
-        long left = isDenserBelow(bits, q) ? center - 1 : center - 2;
+        long left = hasAsymmetricInterval(bits, q) ? center - 1 : center - 2;
         long right = center + 2;
 
         // The same three numbers in units of 10^exponent / 4.
-        long high = PowersOfTen.high(-exponent);
-        long low = PowersOfTen.low(-exponent);
+        long high = PowersOfTen.highBits(-exponent);
+        long low = PowersOfTen.lowBits(-exponent);
         int shift = q + PowersOfTen.floorLog2(-exponent) + 2;
-        long scaled = scale(high, low, center << shift);
-        long lower = scale(high, low, left << shift) + odd;
-        long upper = scale(high, low, right << shift) - odd;
+        long scaled = multiplyRoundToOdd(high, low, center << shift);
+        long lower = multiplyRoundToOdd(high, low, left << shift) + odd;
+        long upper = multiplyRoundToOdd(high, low, right << shift) - odd;
 
         long digits = scaled >> 2;
         long tens = digits / 10 * 10;
@@ -88,7 +88,7 @@ final class ShortestDecimal {
      * Returns whether the gap to the next lower double is half the gap to the next higher double, which is the case for
      * powers of two.
      */
-    private static boolean isDenserBelow(long bits, int q) {
+    private static boolean hasAsymmetricInterval(long bits, int q) {
         return (bits & (HIDDEN_BIT - 1)) == 0 && q > EXPONENT_MIN;
     }
 
@@ -96,9 +96,9 @@ final class ShortestDecimal {
      * Multiplies {@code x} by a {@link PowersOfTen} significand, and divides by 2^127. Rounds to odd: the last bit is
      * set if the result is inexact, so that integer comparisons behave as for the exact product.
      */
-    private static long scale(long high, long low, long x) {
+    private static long multiplyRoundToOdd(long high, long low, long x) {
         long fraction = ((high * x) >>> 1) + Math.multiplyHigh(low, x);
-        long whole = Math.multiplyHigh(high, x) + (fraction >>> 63);
-        return whole | (((fraction & LOW_63_BITS) + LOW_63_BITS) >>> 63);
+        long integerPart = Math.multiplyHigh(high, x) + (fraction >>> 63);
+        return integerPart | (((fraction & LOW_63_BITS) + LOW_63_BITS) >>> 63);
     }
 }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * fifths less for protobuf.
  */
 public final class StringPool {
-    private static final int PLACES = 128;
+    private static final int SLOTS = 128;
 
     /** The maximum length of a pooled string. Longer strings rarely repeat. */
     private static final int LENGTH_MAX = 48;
 
-    private final @Nullable String[] strings = new @Nullable String[PLACES];
+    private final @Nullable String[] strings = new @Nullable String[SLOTS];
 
     public String get(byte[] bytes, int from, int to) {
         if (to - from > LENGTH_MAX) {
@@ -26,17 +26,17 @@ public final class StringPool {
         for (int i = from; i < to; i++) {
             hash = 31 * hash + bytes[i];
         }
-        int place = (hash ^ (hash >>> 7)) & (PLACES - 1);
-        String pooled = strings[place];
-        if (pooled != null && isTextOf(bytes, from, to, pooled)) {
+        int slot = (hash ^ (hash >>> 7)) & (SLOTS - 1);
+        String pooled = strings[slot];
+        if (pooled != null && contentEquals(bytes, from, to, pooled)) {
             return pooled;
         }
-        String fresh = new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
-        strings[place] = fresh;
-        return fresh;
+        String decoded = new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
+        strings[slot] = decoded;
+        return decoded;
     }
 
-    private static boolean isTextOf(byte[] bytes, int from, int to, String text) {
+    private static boolean contentEquals(byte[] bytes, int from, int to, String text) {
         if (text.length() != to - from) {
             return false;
         }

@@ -9,55 +9,55 @@ public final class Utf8 {
 
     /** Decodes a byte range, or returns null if it is not valid UTF-8. */
     public static @Nullable String decode(byte[] bytes, int from, int to) {
-        for (int at = from; at < to; ) {
-            int codePoint = codePointAt(bytes, at, to);
+        for (int offset = from; offset < to; ) {
+            int codePoint = codePointAt(bytes, offset, to);
             if (codePoint < 0) {
                 return null;
             }
-            at += length(codePoint);
+            offset += encodedLength(codePoint);
         }
         return new String(bytes, from, to - from, StandardCharsets.UTF_8);
     }
 
     /** Returns the code point at an offset, or -1 if its encoding is malformed or extends beyond {@code to}. */
-    static int codePointAt(byte[] bytes, int at, int to) {
-        int first = bytes[at];
-        if (first >= 0) {
-            return first;
+    static int codePointAt(byte[] bytes, int offset, int to) {
+        int leadByte = bytes[offset];
+        if (leadByte >= 0) {
+            return leadByte;
         }
         int bits;
-        int more;
-        int least;
-        if ((first & 0xE0) == 0xC0) {
-            bits = first & 0x1F;
-            more = 1;
-            least = 0x80;
-        } else if ((first & 0xF0) == 0xE0) {
-            bits = first & 0x0F;
-            more = 2;
-            least = 0x800;
-        } else if ((first & 0xF8) == 0xF0) {
-            bits = first & 0x07;
-            more = 3;
-            least = 0x10000;
+        int continuationBytes;
+        int codePointMin;
+        if ((leadByte & 0xE0) == 0xC0) {
+            bits = leadByte & 0x1F;
+            continuationBytes = 1;
+            codePointMin = 0x80;
+        } else if ((leadByte & 0xF0) == 0xE0) {
+            bits = leadByte & 0x0F;
+            continuationBytes = 2;
+            codePointMin = 0x800;
+        } else if ((leadByte & 0xF8) == 0xF0) {
+            bits = leadByte & 0x07;
+            continuationBytes = 3;
+            codePointMin = 0x10000;
         } else {
             return -1;
         }
-        if (more >= to - at) {
+        if (continuationBytes >= to - offset) {
             return -1;
         }
-        for (int i = 1; i <= more; i++) {
-            if ((bytes[at + i] & 0xC0) != 0x80) {
+        for (int i = 1; i <= continuationBytes; i++) {
+            if ((bytes[offset + i] & 0xC0) != 0x80) {
                 return -1;
             }
-            bits = (bits << 6) | (bytes[at + i] & 0x3F);
+            bits = (bits << 6) | (bytes[offset + i] & 0x3F);
         }
         boolean surrogate = bits >= Character.MIN_SURROGATE && bits <= Character.MAX_SURROGATE;
-        return bits < least || bits > Character.MAX_CODE_POINT || surrogate ? -1 : bits;
+        return bits < codePointMin || bits > Character.MAX_CODE_POINT || surrogate ? -1 : bits;
     }
 
     /** Returns the number of bytes in a code point's UTF-8 encoding. */
-    static int length(int codePoint) {
+    static int encodedLength(int codePoint) {
         if (codePoint < 0x80) {
             return 1;
         }

@@ -19,18 +19,18 @@ public final class BytesCache<V> {
 
     /** Returns the value cached for a byte range, or null on a cache miss. */
     public @Nullable V get(byte[] bytes, int from, int to) {
-        Entry<V> known = to - from > BYTES_MAX ? null : slots.get(slot(bytes, from, to));
-        return known != null && Arrays.equals(known.bytes, 0, known.bytes.length, bytes, from, to) ? known.value : null;
+        Entry<V> entry = to - from > BYTES_MAX ? null : slots.get(slotIndex(bytes, from, to));
+        return entry != null && Arrays.equals(entry.bytes, 0, entry.bytes.length, bytes, from, to) ? entry.value : null;
     }
 
     /** Caches the value for a byte range. The value must be immutable, and depend only on those bytes. */
     public void put(byte[] bytes, int from, int to, V value) {
         if (to - from <= BYTES_MAX) {
-            slots.lazySet(slot(bytes, from, to), new Entry<>(Arrays.copyOfRange(bytes, from, to), value));
+            slots.lazySet(slotIndex(bytes, from, to), new Entry<>(Arrays.copyOfRange(bytes, from, to), value));
         }
     }
 
-    private static int slot(byte[] bytes, int from, int to) {
+    private static int slotIndex(byte[] bytes, int from, int to) {
         return (int) Hash64.of(bytes, from, to) & (SLOTS - 1);
     }
 }

@@ -19,13 +19,13 @@ public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, L
     }
 
     /** An OTLP data point, translated to a Prometheus metric. */
-    public record Point(PushedMetric metric, DataPointKey place) {}
+    public record Point(PushedMetric metric, DataPointKey key) {}
 
     /**
      * Returns the encoded value that marks the end of a gauge series: the NaN that Prometheus uses as its staleness
      * marker.
      */
-    public static byte[] noValue() {
+    public static byte[] staleMarker() {
         return HexFormat.of().parseHex("120909020000000000f07f");
     }
 }

@@ -8,25 +8,25 @@ import java.util.Set;
  * The identifying data that one OTLP export provides about the process that sent it. All attributes except the host
  * name are hashed, because resource attributes can contain secrets. See {@code docs/internals/otlp.md}.
  *
- * @param resource the hash of all resource attributes
- * @param attributes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the value's
+ * @param resourceHash the hash of all resource attributes
+ * @param attributeHashes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the value's
  *     hash
- * @param name the hash of the instance ID and process ID, or 0 if both are absent
+ * @param nameHash the hash of the instance ID and process ID, or 0 if both are absent
  * @param host the {@code host.name} attribute, which may be empty
- * @param parent the attribute entry that the parent process has for its process ID, or 0 if the export names no parent
- * @param content the content hash of a delta export that another process could also send, otherwise 0
+ * @param parentPidHash the attribute entry that the parent process has for its process ID, or 0 if the export names no parent
+ * @param contentHash the content hash of a delta export that another process could also send, otherwise 0
  * @param startNanos the earliest start time of the cumulative points, or else of the delta points, or else
  *     {@code timeNanos}
  * @param timeNanos the latest timestamp of the data points
  */
 public record ExportingProcess(
-        Keys keys,
-        long resource,
-        List<Integer> attributes,
-        long name,
+        LookupKeys keys,
+        long resourceHash,
+        List<Integer> attributeHashes,
+        long nameHash,
         String host,
-        int parent,
-        long content,
+        int parentPidHash,
+        long contentHash,
         long startNanos,
         long timeNanos,
         Set<Trait> traits,
@@ -40,7 +40,7 @@ public record ExportingProcess(
      * @param previous the {@code byTime} key of the preceding delta export
      * @param byName the key derived from the instance ID and process ID, which other runs may share
      */
-    public record Keys(long byTime, long previous, long byName) {}
+    public record LookupKeys(long byTime, long previous, long byName) {}
 
     /**
      * A property of an export that affects how its process is identified. The constant names are stored in the Raft
@@ -78,29 +78,29 @@ public record ExportingProcess(
         return traits.contains(trait);
     }
 
-    public StreamIds streamOf(DataPointKey place) {
-        return StreamIds.of(resource, has(Trait.NAMED), place);
+    public StreamIds streamIdsOf(DataPointKey pointKey) {
+        return StreamIds.of(resourceHash, has(Trait.NAMED), pointKey);
     }
 
-    public ExportingProcess asSibling() {
-        Set<Trait> more = EnumSet.of(Trait.SIBLING);
-        more.addAll(traits);
+    public ExportingProcess withSiblingTrait() {
+        Set<Trait> newTraits = EnumSet.of(Trait.SIBLING);
+        newTraits.addAll(traits);
         return new ExportingProcess(
-                keys, resource, attributes, name, host, parent, content, startNanos, timeNanos, more, warnings);
+                keys, resourceHash, attributeHashes, nameHash, host, parentPidHash, contentHash, startNanos, timeNanos, newTraits, warnings);
     }
 
-    public ExportingProcess with(List<Warning> more) {
+    public ExportingProcess withWarnings(List<Warning> addedWarnings) {
         return new ExportingProcess(
                 keys,
-                resource,
-                attributes,
-                name,
+                resourceHash,
+                attributeHashes,
+                nameHash,
                 host,
-                parent,
-                content,
+                parentPidHash,
+                contentHash,
                 startNanos,
                 timeNanos,
                 traits,
-                Warning.distinct(warnings, more));
+                Warning.mergeByKind(warnings, addedWarnings));
     }
 }

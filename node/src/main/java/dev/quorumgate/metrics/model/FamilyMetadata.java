@@ -55,13 +55,13 @@ public final class FamilyMetadata {
 
     /** Returns the {@link Hash64} of the name, type, HELP text and unit. */
     public long hash64() {
-        long known = hash64;
-        if (known == 0) {
-            known = Hash64.mix(Hash64.of(name), type.number());
-            known = Hash64.mix(Hash64.mix(known, help), unit);
-            hash64 = known; // benign race: all threads compute the same value
+        long hash = hash64;
+        if (hash == 0) {
+            hash = Hash64.mix(Hash64.of(name), type.number());
+            hash = Hash64.mix(Hash64.mix(hash, help), unit);
+            hash64 = hash; // benign race: all threads compute the same value
         }
-        return known;
+        return hash;
     }
 
     @Override
@@ -81,6 +81,6 @@ public final class FamilyMetadata {
 
     @Override
     public String toString() {
-        return type.word() + " " + name + " help=" + help + " unit=" + unit;
+        return type.lowerCaseName() + " " + name + " help=" + help + " unit=" + unit;
     }
 }

@@ -119,11 +119,11 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     }
 
     /** Returns the sorted label names, including {@code job}. */
-    public List<String> names() {
+    public List<String> labelNames() {
         return labels.stream().map(Label::name).toList();
     }
 
-    public boolean hasNamesOf(GroupingKey other) {
+    public boolean hasSameLabelNames(GroupingKey other) {
         boolean isSame = labels.size() == other.labels.size();
         for (int i = 0; isSame && i < labels.size(); i++) {
             isSame = labels.get(i).name().equals(other.labels.get(i).name());
@@ -136,17 +136,17 @@ public final class GroupingKey implements Comparable<GroupingKey> {
      * The order is this key, then this key without {@code instance=""} (which is added to series without an instance),
      * then this key without any empty label.
      */
-    public List<GroupingKey> readings() {
-        List<Label> stated =
+    public List<GroupingKey> lookupCandidates() {
+        List<Label> nonEmptyLabels =
                 labels.stream().filter(label -> !label.value().isEmpty()).toList();
-        return Stream.of(labels, without(NO_INSTANCE).labels, stated)
+        return Stream.of(labels, withoutLabel(NO_INSTANCE).labels, nonEmptyLabels)
                 .distinct()
                 .map(GroupingKey::of)
                 .toList();
     }
 
     /** Returns this key without the given label, which must not be {@code job}. */
-    public GroupingKey without(Label label) {
+    public GroupingKey withoutLabel(Label label) {
         return labels.contains(label)
                 ? of(labels.stream().filter(each -> !each.equals(label)).toList())
                 : this;
@@ -158,7 +158,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         return map;
     }
 
-    public boolean has(String name) {
+    public boolean hasLabel(String name) {
         return Collections.binarySearch(labels, new Label(name, ""), Label.BY_NAME) >= 0;
     }
 
@@ -205,26 +205,26 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         }
         // At most three bytes per character, plus a two-byte terminator per string.
         byte[] out = new byte[3 * characters + 4 * sorted.size()];
-        int length = writePart(job, out, 0);
+        int length = writeString(job, out, 0);
         for (Label label : sorted) {
             if (!label.name().equals(JOB)) {
-                length = writePart(label.value(), out, writePart(label.name(), out, length));
+                length = writeString(label.value(), out, writeString(label.name(), out, length));
             }
         }
         return Arrays.copyOf(out, length);
     }
 
     /** Writes an escaped, terminated string, and returns the offset after it. */
-    private static int writePart(String part, byte[] out, int from) {
-        int at = from;
-        for (byte b : part.getBytes(StandardCharsets.UTF_8)) {
-            out[at++] = b;
+    private static int writeString(String value, byte[] out, int from) {
+        int offset = from;
+        for (byte b : value.getBytes(StandardCharsets.UTF_8)) {
+            out[offset++] = b;
             if (b == 0) {
-                out[at++] = ESCAPED_NUL;
+                out[offset++] = ESCAPED_NUL;
             }
         }
-        out[at++] = ESCAPE;
-        out[at++] = END;
-        return at;
+        out[offset++] = ESCAPE;
+        out[offset++] = END;
+        return offset;
     }
 }

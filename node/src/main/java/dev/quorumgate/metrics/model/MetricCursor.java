@@ -15,7 +15,7 @@ public final class MetricCursor {
     private static final int LABEL = (1 << 3) | 2;
 
     private byte[] bytes;
-    private @Nullable Iterator<byte[]> laterParts;
+    private @Nullable Iterator<byte[]> remainingChunks;
     private int position;
     private int metricStart;
     private int labelsStart;
@@ -31,7 +31,7 @@ public final class MetricCursor {
         this.bytes = bytes;
     }
 
-    /** Creates an empty cursor, to be positioned later with {@link #restart}. */
+    /** Creates an empty cursor, to be positioned later with {@link #reset}. */
     public MetricCursor() {
         this(new byte[0]);
     }
@@ -40,20 +40,20 @@ public final class MetricCursor {
      * Repositions this cursor before the first metric of a family. Cursors are reused, because one cursor per family
      * would account for half of a scrape's garbage.
      */
-    public MetricCursor restart(MetricFamily family) {
-        return family.restart(this);
+    public MetricCursor reset(MetricFamily family) {
+        return family.resetCursor(this);
     }
 
-    MetricCursor restart(byte[] metrics, @Nullable Iterator<byte[]> parts) {
+    MetricCursor reset(byte[] metrics, @Nullable Iterator<byte[]> chunks) {
         bytes = metrics;
-        laterParts = parts;
+        remainingChunks = chunks;
         metricEnd = 0;
         return this;
     }
 
     /** Moves to the current metric of another cursor, before its first label. */
     public void moveTo(MetricCursor other) {
-        restart(other.bytes, null).moveTo(other.metricStart);
+        reset(other.bytes, null).moveTo(other.metricStart);
     }
 
     /** Moves to the metric that starts at the given offset, before its first label. */
@@ -67,15 +67,15 @@ public final class MetricCursor {
      * Runs for every push, so it allocates no cursors.
      */
     public static boolean haveSameLabels(byte[] a, byte[] b) {
-        int inA = 0;
-        int inB = 0;
-        while (inA < a.length) {
-            int labelsOfA = afterVarint(a, inA + 1);
-            int labelsOfB = afterVarint(b, inB + 1);
-            inA = labelsOfA + varintAt(a, inA + 1);
-            inB = labelsOfB + varintAt(b, inB + 1);
+        int offsetA = 0;
+        int offsetB = 0;
+        while (offsetA < a.length) {
+            int labelsStartA = skipVarint(a, offsetA + 1);
+            int labelsStartB = skipVarint(b, offsetB + 1);
+            offsetA = labelsStartA + varintAt(a, offsetA + 1);
+            offsetB = labelsStartB + varintAt(b, offsetB + 1);
             if (!Arrays.equals(
-                    a, labelsOfA, afterLabels(a, labelsOfA, inA), b, labelsOfB, afterLabels(b, labelsOfB, inB))) {
+                    a, labelsStartA, skipLabels(a, labelsStartA, offsetA), b, labelsStartB, skipLabels(b, labelsStartB, offsetB))) {
                 return false;
             }
         }
@@ -85,10 +85,10 @@ public final class MetricCursor {
     /** Moves to the next metric, before its first label. Returns false if there is none. */
     public boolean nextMetric() {
         while (metricEnd == bytes.length) {
-            if (laterParts == null || !laterParts.hasNext()) {
+            if (remainingChunks == null || !remainingChunks.hasNext()) {
                 return false;
             }
-            bytes = laterParts.next();
+            bytes = remainingChunks.next();
             metricEnd = 0;
         }
         metricStart = metricEnd;
@@ -100,7 +100,7 @@ public final class MetricCursor {
                     "a metric of " + size + " bytes at " + metricStart + " of " + bytes.length);
         }
         metricEnd = position + size;
-        valueStart = afterLabels(bytes, labelsStart, metricEnd);
+        valueStart = skipLabels(bytes, labelsStart, metricEnd);
         labelPosition = labelsStart;
         return true;
     }
@@ -172,7 +172,7 @@ public final class MetricCursor {
 
     /** Returns all decoded labels of the metric. This does not affect {@link #nextLabel}. */
     public List<Label> labels() {
-        int before = labelPosition;
+        int savedPosition = labelPosition;
         labelPosition = labelsStart;
         List<Label> labels = new ArrayList<>();
         while (nextLabel()) {
@@ -180,12 +180,12 @@ public final class MetricCursor {
                     new String(bytes, nameStart, nameEnd - nameStart, StandardCharsets.UTF_8),
                     new String(bytes, labelValueStart, labelValueEnd - labelValueStart, StandardCharsets.UTF_8)));
         }
-        labelPosition = before;
+        labelPosition = savedPosition;
         return labels;
     }
 
     /** Returns whether the current metrics of both cursors have the same labels. */
-    public boolean hasLabelsOf(MetricCursor other) {
+    public boolean hasSameLabels(MetricCursor other) {
         return Arrays.equals(bytes, labelsStart, valueStart, other.bytes, other.labelsStart, other.valueStart);
     }
 
@@ -218,33 +218,33 @@ public final class MetricCursor {
 
     private int readVarint() {
         int value = varintAt(bytes, position);
-        position = afterVarint(bytes, position);
+        position = skipVarint(bytes, position);
         return value;
     }
 
-    private static int afterLabels(byte[] bytes, int labelsStart, int metricEnd) {
-        int at = labelsStart;
-        while (at < metricEnd && bytes[at] == LABEL) {
-            at = afterVarint(bytes, at + 1) + varintAt(bytes, at + 1);
+    private static int skipLabels(byte[] bytes, int labelsStart, int metricEnd) {
+        int offset = labelsStart;
+        while (offset < metricEnd && bytes[offset] == LABEL) {
+            offset = skipVarint(bytes, offset + 1) + varintAt(bytes, offset + 1);
         }
-        return at;
+        return offset;
     }
 
     private static int varintAt(byte[] bytes, int start) {
         int value = 0;
-        for (int at = start, shift = 0; ; at++, shift += 7) {
-            value |= (bytes[at] & 0x7F) << shift;
-            if (bytes[at] >= 0) {
+        for (int offset = start, shift = 0; ; offset++, shift += 7) {
+            value |= (bytes[offset] & 0x7F) << shift;
+            if (bytes[offset] >= 0) {
                 return value;
             }
         }
     }
 
-    private static int afterVarint(byte[] bytes, int start) {
-        int at = start;
-        while (bytes[at] < 0) {
-            at++;
+    private static int skipVarint(byte[] bytes, int start) {
+        int offset = start;
+        while (bytes[offset] < 0) {
+            offset++;
         }
-        return at + 1;
+        return offset + 1;
     }
 }

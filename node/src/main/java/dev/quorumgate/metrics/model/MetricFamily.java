@@ -20,7 +20,7 @@ public final class MetricFamily {
 
     private final FamilyMetadata metadata;
     private final byte[] metrics;
-    private final @Nullable Iterable<byte[]> parts;
+    private final @Nullable Iterable<byte[]> chunks;
     private final int metricCount;
     private final long byteCount;
 
@@ -31,12 +31,12 @@ public final class MetricFamily {
     private MetricFamily(
             FamilyMetadata metadata,
             byte[] metrics,
-            @Nullable Iterable<byte[]> parts,
+            @Nullable Iterable<byte[]> chunks,
             int metricCount,
             long byteCount) {
         this.metadata = metadata;
         this.metrics = metrics;
-        this.parts = parts;
+        this.chunks = chunks;
         this.metricCount = metricCount;
         this.byteCount = byteCount;
     }
@@ -49,9 +49,9 @@ public final class MetricFamily {
      * Creates a family that is too large for one array. Each chunk contains whole metrics, and is needed only while a
      * cursor is reading it.
      */
-    public static MetricFamily ofParts(
-            FamilyMetadata metadata, Iterable<byte[]> parts, int metricCount, long byteCount) {
-        return new MetricFamily(metadata, NO_METRICS, parts, metricCount, byteCount);
+    public static MetricFamily ofChunks(
+            FamilyMetadata metadata, Iterable<byte[]> chunks, int metricCount, long byteCount) {
+        return new MetricFamily(metadata, NO_METRICS, chunks, metricCount, byteCount);
     }
 
     /**
@@ -83,17 +83,17 @@ public final class MetricFamily {
     }
 
     /** Returns a family with the same values and the given type, which must be compatible with the current type. */
-    public MetricFamily as(MetricType type) {
+    public MetricFamily withType(MetricType type) {
         if (type == type()) {
             return this;
         }
-        byte[] typed = metrics().clone();
-        for (MetricCursor metric = new MetricCursor(typed); metric.nextMetric(); ) {
-            if (typed[metric.valueStart()] == type().valueTag()) {
-                typed[metric.valueStart()] = type.valueTag();
+        byte[] retyped = metrics().clone();
+        for (MetricCursor metric = new MetricCursor(retyped); metric.nextMetric(); ) {
+            if (retyped[metric.valueStart()] == type().valueTag()) {
+                retyped[metric.valueStart()] = type.valueTag();
             }
         }
-        return ofCanonical(new FamilyMetadata(name(), type, metadata.help(), metadata.unit()), typed);
+        return ofCanonical(new FamilyMetadata(name(), type, metadata.help(), metadata.unit()), retyped);
     }
 
     /**
@@ -101,22 +101,22 @@ public final class MetricFamily {
      * {@link #cursor} to avoid the copy.
      */
     public byte[] metrics() {
-        if (parts == null) {
+        if (chunks == null) {
             return metrics;
         }
         ByteBuffer joined = ByteBuffer.allocate(Math.toIntExact(byteCount));
-        parts.forEach(joined::put);
+        chunks.forEach(joined::put);
         return joined.array();
     }
 
     /** Returns the metrics in canonical form, in one or more arrays. The caller must not change them. */
-    public Iterable<byte[]> parts() {
-        return parts == null ? List.of(metrics) : parts;
+    public Iterable<byte[]> chunks() {
+        return chunks == null ? List.of(metrics) : chunks;
     }
 
     /** Returns this family backed by a single array, for callers that iterate over it repeatedly. */
-    public MetricFamily joined() {
-        return parts == null ? this : new MetricFamily(metadata, metrics(), metricCount);
+    public MetricFamily mergeChunks() {
+        return chunks == null ? this : new MetricFamily(metadata, metrics(), metricCount);
     }
 
     /** Returns the size of the metrics in canonical form. */
@@ -124,8 +124,8 @@ public final class MetricFamily {
         return byteCount;
     }
 
-    MetricCursor restart(MetricCursor cursor) {
-        return cursor.restart(metrics, parts == null ? null : parts.iterator());
+    MetricCursor resetCursor(MetricCursor cursor) {
+        return cursor.reset(metrics, chunks == null ? null : chunks.iterator());
     }
 
     public int metricCount() {
@@ -134,7 +134,7 @@ public final class MetricFamily {
 
     /** Returns a cursor before the first metric. */
     public MetricCursor cursor() {
-        return restart(new MetricCursor(metrics));
+        return resetCursor(new MetricCursor(metrics));
     }
 
     @Override
@@ -153,7 +153,7 @@ public final class MetricFamily {
 
     @Override
     public String toString() {
-        return metadata.type().word() + " " + metadata.name() + " (" + metricCount + " metrics)";
+        return metadata.type().lowerCaseName() + " " + metadata.name() + " (" + metricCount + " metrics)";
     }
 
     /** Writes metrics in canonical form. They must be added in order and without duplicates. */
@@ -201,21 +201,21 @@ public final class MetricFamily {
             int size = 0;
             for (int i = 0; i < labels.size(); i++) {
                 byte[] name = labels.get(i).name().getBytes(StandardCharsets.UTF_8);
-                byte[] text = labels.get(i).value().getBytes(StandardCharsets.UTF_8);
+                byte[] value = labels.get(i).value().getBytes(StandardCharsets.UTF_8);
                 strings[2 * i] = name;
-                strings[2 * i + 1] = text;
-                int pair = pairSize(name, text);
+                strings[2 * i + 1] = value;
+                int pair = labelPairSize(name, value);
                 size += 1 + varintSize(pair) + pair;
             }
             byte[] out = new byte[size];
-            int at = 0;
+            int offset = 0;
             for (int i = 0; i < strings.length; i += 2) {
-                out[at] = LABEL;
-                at = writeVarint(pairSize(strings[i], strings[i + 1]), out, at + 1);
-                out[at] = LABEL_NAME;
-                at = write(strings[i], out, writeVarint(strings[i].length, out, at + 1));
-                out[at] = LABEL_VALUE;
-                at = write(strings[i + 1], out, writeVarint(strings[i + 1].length, out, at + 1));
+                out[offset] = LABEL;
+                offset = writeVarint(labelPairSize(strings[i], strings[i + 1]), out, offset + 1);
+                out[offset] = LABEL_NAME;
+                offset = write(strings[i], out, writeVarint(strings[i].length, out, offset + 1));
+                out[offset] = LABEL_VALUE;
+                offset = write(strings[i + 1], out, writeVarint(strings[i + 1].length, out, offset + 1));
             }
             return out;
         }
@@ -237,7 +237,7 @@ public final class MetricFamily {
 
         /** Adds a metric with the cursor's current labels and the given value. */
         public Builder add(MetricCursor labels, byte[] value) {
-            byte[] metric = withValue(labels, value);
+            byte[] metric = encodeWithValue(labels, value);
             reserve(metric.length);
             length = write(metric, bytes, length);
             metricCount++;
@@ -245,14 +245,14 @@ public final class MetricFamily {
         }
 
         /** Encodes a single metric with the cursor's current labels and the given value. */
-        public static byte[] withValue(MetricCursor metric, byte[] value) {
+        public static byte[] encodeWithValue(MetricCursor metric, byte[] value) {
             int labelBytes = metric.valueStart() - metric.labelsStart();
             int size = labelBytes + value.length;
             byte[] out = new byte[1 + varintSize(size) + size];
             out[0] = METRIC;
-            int at = writeVarint(size, out, 1);
-            System.arraycopy(metric.bytes(), metric.labelsStart(), out, at, labelBytes);
-            write(value, out, at + labelBytes);
+            int offset = writeVarint(size, out, 1);
+            System.arraycopy(metric.bytes(), metric.labelsStart(), out, offset, labelBytes);
+            write(value, out, offset + labelBytes);
             return out;
         }
 
@@ -268,34 +268,34 @@ public final class MetricFamily {
             return family;
         }
 
-        private static int pairSize(byte[] name, byte[] value) {
+        private static int labelPairSize(byte[] name, byte[] value) {
             return 2 + varintSize(name.length) + name.length + varintSize(value.length) + value.length;
         }
 
         /** Copies bytes into {@code out}, and returns the offset after them. */
-        private static int write(byte[] part, byte[] out, int from) {
-            System.arraycopy(part, 0, out, from, part.length);
-            return from + part.length;
+        private static int write(byte[] source, byte[] out, int from) {
+            System.arraycopy(source, 0, out, from, source.length);
+            return from + source.length;
         }
 
         /** Writes a protobuf varint, and returns the offset after it. */
         private static int writeVarint(int value, byte[] out, int from) {
-            int at = from;
+            int offset = from;
             int rest = value;
             while (rest >= 0x80) {
-                out[at++] = (byte) (rest | 0x80);
+                out[offset++] = (byte) (rest | 0x80);
                 rest >>>= 7;
             }
-            out[at] = (byte) rest;
-            return at + 1;
+            out[offset] = (byte) rest;
+            return offset + 1;
         }
 
         private static int varintSize(int value) {
             return (31 - Integer.numberOfLeadingZeros(value | 1)) / 7 + 1;
         }
 
-        private void reserve(int more) {
-            int needed = Math.addExact(length, more);
+        private void reserve(int extraBytes) {
+            int needed = Math.addExact(length, extraBytes);
             if (needed > bytes.length) {
                 bytes = Arrays.copyOf(bytes, Math.max(needed, (int)
                         Math.min(bytes.length * 2L, Integer.MAX_VALUE - 8)));

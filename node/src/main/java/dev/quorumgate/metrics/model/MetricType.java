@@ -37,7 +37,7 @@ public enum MetricType {
     }
 
     /** Returns the type in lower case, such as {@code gauge}. */
-    public String word() {
+    public String lowerCaseName() {
         return word;
     }
 
@@ -52,7 +52,7 @@ public enum MetricType {
     }
 
     /** Returns whether a metric of this type is a single number. */
-    public boolean isPlain() {
+    public boolean isScalar() {
         return !hasSumAndCount();
     }
 
@@ -60,8 +60,8 @@ public enum MetricType {
      * Returns whether families of both types can be exposed as one family. Equal types are compatible, and untyped is
      * also compatible with counter and gauge.
      */
-    public boolean fits(MetricType other) {
-        return this == other || ((this == UNTYPED || other == UNTYPED) && isPlain() && other.isPlain());
+    public boolean isCompatibleWith(MetricType other) {
+        return this == other || ((this == UNTYPED || other == UNTYPED) && isScalar() && other.isScalar());
     }
 
     /**

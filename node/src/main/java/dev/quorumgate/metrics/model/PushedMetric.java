@@ -16,7 +16,7 @@ public final class PushedMetric {
     private final List<Label> labels;
     private final byte[] value;
     private final Optional<String> timestamp;
-    private final boolean fitsType;
+    private final boolean matchesFamilyType;
 
     /**
      * Creates a metric without copying {@code value}, which must not change afterwards.
@@ -24,13 +24,13 @@ public final class PushedMetric {
      * @param labels the labels in input order, possibly with duplicate names
      * @param value the encoded fields of the {@code io.prometheus.client.Metric}, except the labels
      * @param timestamp the sample timestamp, if any, which causes the push to be rejected
-     * @param fitsType true if the value has the type of the metric's family
+     * @param matchesFamilyType true if the value has the type of the metric's family
      */
-    public PushedMetric(List<Label> labels, byte[] value, Optional<String> timestamp, boolean fitsType) {
+    public PushedMetric(List<Label> labels, byte[] value, Optional<String> timestamp, boolean matchesFamilyType) {
         this.labels = List.copyOf(labels);
         this.value = value;
         this.timestamp = timestamp;
-        this.fitsType = fitsType;
+        this.matchesFamilyType = matchesFamilyType;
     }
 
     public List<Label> labels() {
@@ -47,19 +47,19 @@ public final class PushedMetric {
         return timestamp;
     }
 
-    public boolean fitsType() {
-        return fitsType;
+    public boolean matchesFamilyType() {
+        return matchesFamilyType;
     }
 
     public PushedMetric withLabels(List<Label> newLabels) {
-        return new PushedMetric(newLabels, value, timestamp, fitsType);
+        return new PushedMetric(newLabels, value, timestamp, matchesFamilyType);
     }
 
     /**
      * Returns whether the timestamp has at most three characters, and is therefore probably part of a value with a
      * thousands separator, as in {@code m 412 870}.
      */
-    public boolean hasTimestampOfThreeDigits() {
+    public boolean hasShortTimestamp() {
         return timestamp.filter(text -> text.length() <= 3).isPresent();
     }
 
@@ -68,16 +68,16 @@ public final class PushedMetric {
      * {@code m 412 870} is rejected instead of being stored as 412.
      */
     PushedMetric withoutTimestamp() {
-        return timestamp.isEmpty() || hasTimestampOfThreeDigits()
+        return timestamp.isEmpty() || hasShortTimestamp()
                 ? this
-                : new PushedMetric(labels, value, Optional.empty(), fitsType);
+                : new PushedMetric(labels, value, Optional.empty(), matchesFamilyType);
     }
 
     /** Returns a metric with the same value and the given type: counter, gauge or untyped. */
-    public PushedMetric as(MetricType type) {
-        byte[] typed = value.clone();
-        typed[0] = type.valueTag();
-        return new PushedMetric(labels, typed, timestamp, fitsType);
+    public PushedMetric withType(MetricType type) {
+        byte[] retyped = value.clone();
+        retyped[0] = type.valueTag();
+        return new PushedMetric(labels, retyped, timestamp, matchesFamilyType);
     }
 
     private static int compareLabels(PushedMetric a, PushedMetric b) {

@@ -16,15 +16,15 @@ public record RefusedPoints(long count, List<String> reasons) {
     private static final int REASON_LENGTH_MAX = 600;
 
     public RefusedPoints plus(long points, String reason) {
-        return plus(new RefusedPoints(points, List.of(Utf16.cut(reason, REASON_LENGTH_MAX))));
+        return plus(new RefusedPoints(points, List.of(Utf16.truncate(reason, REASON_LENGTH_MAX))));
     }
 
-    public RefusedPoints plus(RefusedPoints more) {
-        return more.count == 0
+    public RefusedPoints plus(RefusedPoints other) {
+        return other.count == 0
                 ? this
                 : new RefusedPoints(
-                        count + more.count,
-                        Stream.concat(reasons.stream(), more.reasons.stream())
+                        count + other.count,
+                        Stream.concat(reasons.stream(), other.reasons.stream())
                                 .distinct()
                                 .limit(REASONS_MAX)
                                 .toList());
@@ -35,7 +35,7 @@ public record RefusedPoints(long count, List<String> reasons) {
     }
 
     /** Returns the error message for the sender, with the number of rejected points and the reasons. */
-    public String text() {
+    public String formatMessage() {
         return count + (count == 1 ? " point was" : " points were") + " not stored: " + String.join("\n", reasons);
     }
 }

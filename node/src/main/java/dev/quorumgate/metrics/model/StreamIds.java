@@ -19,12 +19,12 @@ public record StreamIds(long sender, long id, long startNanos, long timeNanos) {
     /**
      * Computes the stream IDs for a data point.
      *
-     * @param resource the hash of all resource attributes
+     * @param resourceHash the hash of all resource attributes
      * @param isNamed true if the process has an instance ID or is otherwise uniquely identified
      */
-    public static StreamIds of(long resource, boolean isNamed, DataPointKey place) {
-        long exact = place.startNanos();
-        long start = Math.max(1, isNamed ? exact >> SAME_START_BITS << SAME_START_BITS : exact);
-        return new StreamIds(Hash64.mix(resource, start), Hash64.mix(place.series(), exact), start, place.timeNanos());
+    public static StreamIds of(long resourceHash, boolean isNamed, DataPointKey pointKey) {
+        long exactStart = pointKey.startNanos();
+        long start = Math.max(1, isNamed ? exactStart >> SAME_START_BITS << SAME_START_BITS : exactStart);
+        return new StreamIds(Hash64.mix(resourceHash, start), Hash64.mix(pointKey.seriesHash(), exactStart), start, pointKey.timeNanos());
     }
 }

@@ -52,31 +52,31 @@ public record Warning(Kind kind, String subject) {
         UNKNOWN_RUN(
                 "this process has no unique id, so last_run treats 2.5 minutes without an export as the end of a run; give each process its own service.instance.id, such as a UUID");
 
-        private final String text;
+        private final String message;
 
-        Kind(String text) {
-            this.text = text;
+        Kind(String message) {
+            this.message = message;
         }
     }
 
     public Warning {
-        subject = Utf16.cut(subject, SUBJECT_LENGTH_MAX);
+        subject = Utf16.truncate(subject, SUBJECT_LENGTH_MAX);
     }
 
     /** Merges two collections, keeping the first warning of each kind. */
-    public static List<Warning> distinct(Collection<Warning> some, Collection<Warning> more) {
-        if (some.isEmpty() && more.isEmpty()) {
+    public static List<Warning> mergeByKind(Collection<Warning> earlier, Collection<Warning> later) {
+        if (earlier.isEmpty() && later.isEmpty()) {
             return List.of();
         }
-        Map<Kind, Warning> first = new EnumMap<>(Kind.class);
-        Stream.concat(some.stream(), more.stream()).forEach(warning -> first.putIfAbsent(warning.kind, warning));
-        return List.copyOf(first.values());
+        Map<Kind, Warning> firstByKind = new EnumMap<>(Kind.class);
+        Stream.concat(earlier.stream(), later.stream()).forEach(warning -> firstByKind.putIfAbsent(warning.kind, warning));
+        return List.copyOf(firstByKind.values());
     }
 
     /** Returns the human-readable message, with the cause and the remedy. */
-    public String text() {
+    public String formatMessage() {
         return subject.isEmpty()
-                ? kind.text
-                : subject + (kind == Kind.INVALID || kind == Kind.SETTINGS ? "; " : ": ") + kind.text;
+                ? kind.message
+                : subject + (kind == Kind.INVALID || kind == Kind.SETTINGS ? "; " : ": ") + kind.message;
     }
 }

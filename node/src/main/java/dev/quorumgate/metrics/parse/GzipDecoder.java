@@ -24,7 +24,7 @@ final class GzipDecoder {
     private static final int FLAG_NAME = 1 << 3;
     private static final int FLAG_COMMENT = 1 << 4;
 
-    private static final String DAMAGED = "the gzip data is damaged; nothing was stored";
+    private static final String CORRUPT_HINT = "the gzip data is damaged; nothing was stored";
 
     private final ByteBuffer in;
     private final DecodedBytes out;
@@ -46,7 +46,7 @@ final class GzipDecoder {
             while (in.hasRemaining()) {
                 decoder.readHeader();
                 inflater.reset();
-                decoder.readData(inflater);
+                decoder.inflateMember(inflater);
             }
         } catch (BufferUnderflowException e) {
             throw new MalformedPushException("unexpected EOF", "the gzip data is incomplete; nothing was stored");
@@ -57,18 +57,18 @@ final class GzipDecoder {
 
     private void readHeader() throws MalformedPushException {
         int start = in.position();
-        int fixed = in.getInt();
+        int magicAndFlags = in.getInt();
         in.position(requireRemaining(REST_OF_FIXED_HEADER));
-        int flags = fixed >>> 24;
-        boolean isGzip = (fixed & 0xFF_FFFF) == MAGIC_AND_METHOD;
+        int flags = magicAndFlags >>> 24;
+        boolean isGzip = (magicAndFlags & 0xFF_FFFF) == MAGIC_AND_METHOD;
         if (isGzip && (flags & FLAG_EXTRA) != 0) {
             in.position(requireRemaining(Short.toUnsignedInt(in.getShort())));
         }
         if (isGzip && (flags & FLAG_NAME) != 0) {
-            skipText();
+            skipZeroTerminated();
         }
         if (isGzip && (flags & FLAG_COMMENT) != 0) {
-            skipText();
+            skipZeroTerminated();
         }
         if (isGzip && (flags & FLAG_HEADER_CHECKSUM) != 0) {
             CRC32 checksum = new CRC32();
@@ -90,13 +90,13 @@ final class GzipDecoder {
         return in.position() + bytes;
     }
 
-    private void skipText() {
+    private void skipZeroTerminated() {
         while (in.get() != 0) {
             // The file name and the comment are not needed.
         }
     }
 
-    private void readData(Inflater inflater) throws MalformedPushException, BodyTooLargeException {
+    private void inflateMember(Inflater inflater) throws MalformedPushException, BodyTooLargeException {
         CRC32 checksum = new CRC32();
         inflater.setInput(in);
         while (!inflater.finished()) {
@@ -109,7 +109,7 @@ final class GzipDecoder {
         }
         boolean isIntact = in.getInt() == (int) checksum.getValue();
         if (in.getInt() != (int) inflater.getBytesWritten() || !isIntact) {
-            throw new MalformedPushException("gzip: invalid checksum", DAMAGED);
+            throw new MalformedPushException("gzip: invalid checksum", CORRUPT_HINT);
         }
     }
 
@@ -122,6 +122,6 @@ final class GzipDecoder {
         } catch (DataFormatException e) {
             // reported below
         }
-        throw new MalformedPushException("flate: corrupt input before offset " + inflater.getBytesRead(), DAMAGED);
+        throw new MalformedPushException("flate: corrupt input before offset " + inflater.getBytesRead(), CORRUPT_HINT);
     }
 }

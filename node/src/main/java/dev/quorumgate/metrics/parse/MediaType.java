@@ -28,20 +28,20 @@ record MediaType(String name, Map<String, String> parameters) {
         }
 
         Optional<MediaType> parse() {
-            skipBlanks();
+            skipWhitespace();
             int start = position;
             boolean isValid = readName();
             String name = header.substring(start, position).toLowerCase(Locale.ROOT);
             Map<String, String> parameters = new HashMap<>();
-            skipBlanks();
-            while (isValid && at(';')) {
-                skip();
-                skipBlanks();
+            skipWhitespace();
+            while (isValid && isAt(';')) {
+                advance();
+                skipWhitespace();
                 if (position == header.length()) {
                     break;
                 }
                 isValid = readParameter(parameters);
-                skipBlanks();
+                skipWhitespace();
             }
             return isValid && position == header.length()
                     ? Optional.of(new MediaType(name, Map.copyOf(parameters)))
@@ -52,10 +52,10 @@ record MediaType(String name, Map<String, String> parameters) {
             if (!readToken()) {
                 return false;
             }
-            if (!at('/')) {
+            if (!isAt('/')) {
                 return true;
             }
-            skip();
+            advance();
             return readToken();
         }
 
@@ -69,35 +69,35 @@ record MediaType(String name, Map<String, String> parameters) {
                 return false;
             }
             String name = header.substring(start, position).toLowerCase(Locale.ROOT);
-            skipBlanks();
-            if (!at('=')) {
+            skipWhitespace();
+            if (!isAt('=')) {
                 return false;
             }
-            skip();
-            skipBlanks();
-            Optional<String> value = at('"') ? readQuoted() : readPlain();
+            advance();
+            skipWhitespace();
+            Optional<String> value = isAt('"') ? readQuotedValue() : readUnquotedValue();
             if (value.isEmpty()) {
                 return false;
             }
-            String before = parameters.putIfAbsent(name, value.get());
-            return before == null || before.equals(value.get());
+            String previous = parameters.putIfAbsent(name, value.get());
+            return previous == null || previous.equals(value.get());
         }
 
-        private Optional<String> readPlain() {
+        private Optional<String> readUnquotedValue() {
             int start = position;
             return readToken() ? Optional.of(header.substring(start, position)) : Optional.empty();
         }
 
-        private Optional<String> readQuoted() {
+        private Optional<String> readQuotedValue() {
             StringBuilder value = new StringBuilder();
-            for (skip(); position < header.length(); skip()) {
-                if (at('"')) {
-                    skip();
+            for (advance(); position < header.length(); advance()) {
+                if (isAt('"')) {
+                    advance();
                     return Optional.of(value.toString());
                 }
                 // A backslash escapes only separators, because browsers send file paths with unescaped backslashes.
-                boolean escape = at('\\') && position + 1 < header.length() && isSeparator(position + 1);
-                position += escape ? 1 : 0;
+                boolean isEscape = isAt('\\') && position + 1 < header.length() && isSeparator(position + 1);
+                position += isEscape ? 1 : 0;
                 value.append(header.charAt(position));
             }
             return Optional.empty();
@@ -119,17 +119,17 @@ record MediaType(String name, Map<String, String> parameters) {
             return SEPARATORS.indexOf(header.charAt(index)) >= 0;
         }
 
-        private void skipBlanks() {
-            while (at(' ') || at('\t')) {
+        private void skipWhitespace() {
+            while (isAt(' ') || isAt('\t')) {
                 position++;
             }
         }
 
-        private boolean at(char c) {
+        private boolean isAt(char c) {
             return position < header.length() && header.charAt(position) == c;
         }
 
-        private void skip() {
+        private void advance() {
             position++;
         }
     }

@@ -32,12 +32,12 @@ public final class PushBody {
 
     private final byte[] bytes;
     private final int length;
-    private final boolean isOfUnknownEncoding;
+    private final boolean hasUnknownEncoding;
 
-    private PushBody(byte[] bytes, int length, boolean isOfUnknownEncoding) {
+    private PushBody(byte[] bytes, int length, boolean hasUnknownEncoding) {
         this.bytes = bytes;
         this.length = length;
-        this.isOfUnknownEncoding = isOfUnknownEncoding;
+        this.hasUnknownEncoding = hasUnknownEncoding;
     }
 
     /** Wraps an uncompressed body. */
@@ -67,8 +67,8 @@ public final class PushBody {
             case "snappy" -> SnappyDecoder.decode(ByteBuffer.wrap(body, 0, length), decoded);
             default -> {
                 memory.accept(length);
-                boolean isKnown = contentEncoding.isEmpty() || contentEncoding.equalsIgnoreCase("identity");
-                return new PushBody(body, length, !isKnown);
+                boolean isIdentity = contentEncoding.isEmpty() || contentEncoding.equalsIgnoreCase("identity");
+                return new PushBody(body, length, !isIdentity);
             }
         }
         return new PushBody(decoded.array(), decoded.length(), false);
@@ -100,10 +100,10 @@ public final class PushBody {
         try {
             return parse(type, rules, ParserMemory.forBody(length, memory));
         } catch (MalformedPushException e) {
-            if (isOfUnknownEncoding) {
-                throw e.with(ErrorHints.UNKNOWN_ENCODING);
+            if (hasUnknownEncoding) {
+                throw e.withDetail(ErrorHints.UNKNOWN_ENCODING);
             }
-            throw type.filter(PushBody::isHalfProtobuf).isPresent() ? e.with(ErrorHints.HALF_PROTOBUF) : e;
+            throw type.filter(PushBody::lacksProtobufParameters).isPresent() ? e.withDetail(ErrorHints.PROTOBUF_CONTENT_TYPE) : e;
         }
     }
 
@@ -117,25 +117,25 @@ public final class PushBody {
         if (type.filter(PushBody::isProtobuf).isPresent()) {
             return ProtobufParser.parse(bytes, length, memory);
         }
-        UnicodeText text = text();
-        if (!OpenMetricsParser.isTerminated(text.bytes(), text.length())) {
+        UnicodeText text = toUtf8();
+        if (!OpenMetricsParser.endsWithEofMarker(text.bytes(), text.length())) {
             return TextParser.parse(text.bytes(), text.length(), rules, memory);
         }
         try {
             return OpenMetricsParser.parse(text.bytes(), text.length(), rules, memory);
-        } catch (MalformedPushException error) {
+        } catch (MalformedPushException openMetricsError) {
             try {
                 return TextParser.parse(text.bytes(), text.length(), rules, memory);
-            } catch (MalformedPushException asText) {
-                throw type.filter(PushBody::isOpenMetrics).isPresent() ? error : asText;
+            } catch (MalformedPushException textError) {
+                throw type.filter(PushBody::isOpenMetrics).isPresent() ? openMetricsError : textError;
             }
         }
     }
 
     /** Returns the body as UTF-8. A UTF-16 body is converted to a copy, which may be up to 50% larger. */
-    private UnicodeText text() throws MalformedPushException {
+    private UnicodeText toUtf8() throws MalformedPushException {
         try {
-            return UnicodeText.of(bytes, length).withLineFeeds();
+            return UnicodeText.of(bytes, length).convertMacLineEndings();
         } catch (CharacterCodingException e) {
             throw new MalformedPushException(
                     "the body starts as UTF-16 and continues in another encoding",
@@ -143,7 +143,7 @@ public final class PushBody {
         }
     }
 
-    private static boolean isHalfProtobuf(MediaType type) {
+    private static boolean lacksProtobufParameters(MediaType type) {
         return type.name().equals(PROTOBUF) && !isProtobuf(type);
     }
 

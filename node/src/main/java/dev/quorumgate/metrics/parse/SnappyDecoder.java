@@ -34,7 +34,7 @@ final class SnappyDecoder {
     /** The size of a chunk that holds a maximum-size, incompressible block. */
     private static final int CHUNK_SIZE_MAX = CHECKSUM_SIZE + 76490;
 
-    private static final String FRAMED =
+    private static final String FRAMING_HINT =
             "Content-Encoding: snappy means the framing format, which starts with sNaPpY, not the block format of remote write";
 
     private final ByteBuffer in;
@@ -51,25 +51,25 @@ final class SnappyDecoder {
         try {
             new SnappyDecoder(in, out).decode();
         } catch (BufferUnderflowException | IOException e) {
-            throw corrupt();
+            throw corruptInputError();
         }
     }
 
     private void decode() throws IOException, MalformedPushException, BodyTooLargeException {
-        boolean identified = false;
+        boolean sawIdentifier = false;
         while (in.hasRemaining()) {
             int header = in.getInt();
             int type = header & 0xFF;
             int size = header >>> 8;
-            identified |= type == STREAM_IDENTIFIER;
-            if (!identified) {
-                throw corrupt();
+            sawIdentifier |= type == STREAM_IDENTIFIER;
+            if (!sawIdentifier) {
+                throw corruptInputError();
             }
             if (size > CHUNK_SIZE_MAX) {
-                throw new MalformedPushException("snappy: unsupported input", FRAMED);
+                throw new MalformedPushException("snappy: unsupported input", FRAMING_HINT);
             }
             if (size > in.remaining()) {
-                throw corrupt();
+                throw corruptInputError();
             }
             int end = in.position() + size;
             decodeChunk(type, size);
@@ -81,49 +81,49 @@ final class SnappyDecoder {
         switch (type) {
             case COMPRESSED -> {
                 int checksum = in.getInt();
-                append(block, 0, uncompress(size - CHECKSUM_SIZE), checksum);
+                verifyAndAppend(block, 0, decompressBlock(size - CHECKSUM_SIZE), checksum);
             }
             case UNCOMPRESSED -> {
                 if (size < CHECKSUM_SIZE || size - CHECKSUM_SIZE > BLOCK_SIZE_MAX) {
-                    throw corrupt();
+                    throw corruptInputError();
                 }
                 int checksum = in.getInt();
-                append(in.array(), in.arrayOffset() + in.position(), size - CHECKSUM_SIZE, checksum);
+                verifyAndAppend(in.array(), in.arrayOffset() + in.position(), size - CHECKSUM_SIZE, checksum);
             }
             case STREAM_IDENTIFIER -> {
                 if (!in.slice(in.position(), size).equals(ByteBuffer.wrap(IDENTIFIER))) {
-                    throw corrupt();
+                    throw corruptInputError();
                 }
             }
             default -> {
                 if (type < FIRST_SKIPPABLE) {
-                    throw new MalformedPushException("snappy: unsupported input", FRAMED);
+                    throw new MalformedPushException("snappy: unsupported input", FRAMING_HINT);
                 }
             }
         }
     }
 
     /** Decompresses {@code size} input bytes into {@code block}, and returns the decompressed size. */
-    private int uncompress(int size) throws IOException, MalformedPushException {
+    private int decompressBlock(int size) throws IOException, MalformedPushException {
         int from = in.arrayOffset() + in.position();
-        int uncompressed = size <= 0 ? -1 : Snappy.uncompressedLength(in.array(), from, size);
-        if (uncompressed < 0 || uncompressed > BLOCK_SIZE_MAX) {
-            throw corrupt();
+        int decompressedSize = size <= 0 ? -1 : Snappy.uncompressedLength(in.array(), from, size);
+        if (decompressedSize < 0 || decompressedSize > BLOCK_SIZE_MAX) {
+            throw corruptInputError();
         }
         return Snappy.uncompress(in.array(), from, size, block, 0);
     }
 
-    private void append(byte[] data, int from, int size, int expected)
+    private void verifyAndAppend(byte[] data, int from, int size, int expectedChecksum)
             throws MalformedPushException, BodyTooLargeException {
         CRC32C checksum = new CRC32C();
         checksum.update(data, from, size);
-        if (Integer.rotateRight((int) checksum.getValue(), 15) + CHECKSUM_MASK != expected) {
-            throw corrupt();
+        if (Integer.rotateRight((int) checksum.getValue(), 15) + CHECKSUM_MASK != expectedChecksum) {
+            throw corruptInputError();
         }
         out.append(data, from, size);
     }
 
-    private static MalformedPushException corrupt() {
-        return new MalformedPushException("snappy: corrupt input", FRAMED);
+    private static MalformedPushException corruptInputError() {
+        return new MalformedPushException("snappy: corrupt input", FRAMING_HINT);
     }
 }

@@ -16,11 +16,11 @@ import java.util.TreeSet;
 /**
  * The aggregation settings of a rule, which determine how pushes to a group are combined into totals.
  *
- * @param isOn true if pushes are aggregated, false if each push replaces the stored values
+ * @param isEnabled true if pushes are aggregated, false if each push replaces the stored values
  * @param gauges the gauge modes, keyed by metric name or by a pattern in which {@code *} matches any string
  * @param droppedLabels the names of the labels that are removed before aggregation
  */
-public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<String> droppedLabels) {
+public record Aggregation(boolean isEnabled, Map<String, GaugeMode> gauges, Set<String> droppedLabels) {
     public static final String OTHER_GAUGES = "*";
 
     /** The settings for OTLP exports that match no aggregation rule. */
@@ -35,17 +35,17 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
      * Returns the {@link #gauges} key that applies to a metric: its exact name, or else the longest matching pattern.
      * Ignores the {@link #OTHER_GAUGES} fallback.
      */
-    public Optional<String> gaugeKeyOf(String name) {
+    public Optional<String> findGaugeKey(String name) {
         if (gauges.containsKey(name)) {
             return Optional.of(name);
         }
-        String best = "";
+        String longestPattern = "";
         for (String key : gauges.keySet()) {
-            if (isPattern(key) && key.length() > best.length() && matches(key, name)) {
-                best = key;
+            if (isPattern(key) && key.length() > longestPattern.length() && matchesPattern(key, name)) {
+                longestPattern = key;
             }
         }
-        return best.isEmpty() ? Optional.empty() : Optional.of(best);
+        return longestPattern.isEmpty() ? Optional.empty() : Optional.of(longestPattern);
     }
 
     /** Returns whether a key of {@link #gauges} is a pattern other than {@link #OTHER_GAUGES}. */
@@ -54,15 +54,15 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
     }
 
     /** Returns whether a metric name matches a pattern in which {@code *} matches any string. */
-    public static boolean matches(String pattern, String name) {
-        String[] pieces = pattern.split("\\*", -1);
-        String last = pieces[pieces.length - 1];
-        int at = name.startsWith(pieces[0]) ? pieces[0].length() : -1;
-        for (int i = 1; i < pieces.length - 1 && at >= 0; i++) {
-            int found = name.indexOf(pieces[i], at);
-            at = found < 0 ? -1 : found + pieces[i].length();
+    public static boolean matchesPattern(String pattern, String name) {
+        String[] literals = pattern.split("\\*", -1);
+        String suffix = literals[literals.length - 1];
+        int offset = name.startsWith(literals[0]) ? literals[0].length() : -1;
+        for (int i = 1; i < literals.length - 1 && offset >= 0; i++) {
+            int found = name.indexOf(literals[i], offset);
+            offset = found < 0 ? -1 : found + literals[i].length();
         }
-        return at >= 0 && name.endsWith(last) && name.length() - last.length() >= at;
+        return offset >= 0 && name.endsWith(suffix) && name.length() - suffix.length() >= offset;
     }
 
     public boolean sumsGauges() {
@@ -70,17 +70,17 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
     }
 
     /** Returns whether any of the gauge modes needs to know which OTLP process exported a value. */
-    public boolean followsProcesses() {
+    public boolean needsProcessTracking() {
         return sumsGauges() || gauges.containsValue(GaugeMode.LAST_RUN);
     }
 
-    GaugeMode modeOf(Optional<String> gaugeKey) {
+    GaugeMode gaugeModeOf(Optional<String> gaugeKey) {
         return gauges.getOrDefault(gaugeKey.orElse(OTHER_GAUGES), GaugeMode.LAST);
     }
 
     /** Returns the key of the group that stores the totals: the pushed key without its empty and dropped labels. */
     public GroupingKey keyOfTotals(GroupingKey pushed) {
-        List<Label> kept = pushed.labels().stream().filter(this::keeps).toList();
+        List<Label> kept = pushed.labels().stream().filter(this::shouldKeepLabel).toList();
         return kept.size() == pushed.labels().size() ? pushed : GroupingKey.of(kept);
     }
 
@@ -91,7 +91,7 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
     public List<Label> labelsOfTotal(List<Label> pushed) {
         List<Label> kept = new ArrayList<>(pushed.size());
         for (Label label : pushed) {
-            if (keeps(label)) {
+            if (shouldKeepLabel(label)) {
                 kept.add(label);
             } else if (label.name().equals(GroupingKey.NO_INSTANCE.name())) {
                 kept.add(GroupingKey.NO_INSTANCE);
@@ -100,13 +100,13 @@ public record Aggregation(boolean isOn, Map<String, GaugeMode> gauges, Set<Strin
         return kept;
     }
 
-    private boolean keeps(Label label) {
+    private boolean shouldKeepLabel(Label label) {
         return !label.value().isEmpty() && !droppedLabels.contains(label.name());
     }
 
     /** Returns a copy of these settings that drops no labels. */
-    public Aggregation keepingLabels() {
-        return new Aggregation(isOn, gauges, Set.of());
+    public Aggregation withNoDroppedLabels() {
+        return new Aggregation(isEnabled, gauges, Set.of());
     }
 
     /**

@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
  * Settings for adding a histogram to a total that has different buckets. Log entries before format 8 have no such
  * policy, and reject these histograms.
  *
- * @param mayRestart true if a total may be reset to get finer native buckets; false while older totals are being
+ * @param canReset true if a total may be reset to get finer native buckets; false while older totals are being
  *     restored
  * @param work the work meter callback, as in {@link Increment#addTo}
  */
-public record BucketMergePolicy(boolean mayRestart, Consumer<Warning.Kind> warnings, LongConsumer work) {}
+public record BucketMergePolicy(boolean canReset, Consumer<Warning.Kind> warnings, LongConsumer work) {}

@@ -14,7 +14,7 @@ final class CheckedArithmetic {
 
     private CheckedArithmetic() {}
 
-    static double finite(double total) throws NotAddableException {
+    static double requireFinite(double total) throws NotAddableException {
         if (!Double.isFinite(total)) {
             throw new NotAddableException("the total would be " + total + " from now on");
         }
@@ -24,16 +24,16 @@ final class CheckedArithmetic {
     /**
      * Rejects an addition to a total so large that rounding would lose the pushed value, or change it by more than 1%.
      */
-    static void requireEffect(double stored, double pushed) throws NotAddableException {
+    static void requirePrecision(double stored, double pushed) throws NotAddableException {
         double total = stored + pushed;
         if (Math.abs(stored) >= COUNT_MAX && Math.abs(total - stored - pushed) > Math.abs(pushed) / 100) {
-            throw new NotAddableException("the total " + shown(stored) + " has too few digits to grow by "
-                    + shown(pushed) + "; delete the series to start again");
+            throw new NotAddableException("the total " + formatNumber(stored) + " has too few digits to grow by "
+                    + formatNumber(pushed) + "; delete the series to start again");
         }
     }
 
     /** Decodes all fields of the cursor's current metric except its labels. */
-    static Metric value(MetricCursor metric) throws NotAddableException {
+    static Metric decodeValue(MetricCursor metric) throws NotAddableException {
         try {
             return Metric.parser()
                     .parseFrom(metric.bytes(), metric.valueStart(), metric.metricEnd() - metric.valueStart());
@@ -43,8 +43,8 @@ final class CheckedArithmetic {
     }
 
     /** Decodes the numeric value of a gauge or untyped metric. */
-    static double number(MetricCursor metric) throws NotAddableException {
-        Metric value = value(metric);
+    static double decodeNumber(MetricCursor metric) throws NotAddableException {
+        Metric value = decodeValue(metric);
         return value.hasGauge()
                 ? value.getGauge().getValue()
                 : value.getUntyped().getValue();
@@ -57,7 +57,7 @@ final class CheckedArithmetic {
         return stored + pushed;
     }
 
-    static String shown(double number) {
+    static String formatNumber(double number) {
         if (number == Double.POSITIVE_INFINITY) {
             return "+Inf";
         }
@@ -68,7 +68,7 @@ final class CheckedArithmetic {
      * Returns the float count if it is positive, or else the integer count. The Prometheus client model has both fields
      * for each count.
      */
-    static double count(double fractional, long whole) {
-        return fractional > 0 ? fractional : (double) whole;
+    static double selectCount(double floatCount, long integerCount) {
+        return floatCount > 0 ? floatCount : (double) integerCount;
     }
 }

@@ -31,20 +31,20 @@ final class CounterFastPath {
      * Returns the new totals, or null if the push needs the general path because it has a new series, an exemplar, or a
      * value that requires validation.
      */
-    static @Nullable MetricFamily add(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
+    static @Nullable MetricFamily tryAdd(MetricFamily stored, MetricFamily pushed, Increment.Origin origin) {
         double totalMax =
                 origin == Increment.Origin.LEGACY_PUSH ? Double.POSITIVE_INFINITY : CheckedArithmetic.COUNT_MAX;
         byte[] totals = stored.metrics().clone();
-        MetricCursor old = new MetricCursor(totals);
-        for (MetricCursor added = pushed.cursor(); added.nextMetric(); ) {
-            if (!advanceTo(added, old) || !isSimple(old) || !isSimple(added)) {
+        MetricCursor storedCursor = new MetricCursor(totals);
+        for (MetricCursor pushedCursor = pushed.cursor(); pushedCursor.nextMetric(); ) {
+            if (!advanceToSeries(pushedCursor, storedCursor) || !isSimpleCounter(storedCursor) || !isSimpleCounter(pushedCursor)) {
                 return null;
             }
-            double total = number(old) + number(added);
-            if (number(added) < 0 || !(Math.abs(total) < totalMax)) {
+            double total = readCounterValue(storedCursor) + readCounterValue(pushedCursor);
+            if (readCounterValue(pushedCursor) < 0 || !(Math.abs(total) < totalMax)) {
                 return null;
             }
-            DOUBLES.set(totals, old.valueStart() + HEAD_BYTES, total);
+            DOUBLES.set(totals, storedCursor.valueStart() + HEAD_BYTES, total);
         }
         return MetricFamily.ofCanonical(pushed.metadata(), totals);
     }
@@ -53,9 +53,9 @@ final class CounterFastPath {
      * Advances {@code stored} to the next series with the labels of {@code wanted}. Returns false if there is no such
      * series.
      */
-    static boolean advanceTo(MetricCursor wanted, MetricCursor stored) {
+    static boolean advanceToSeries(MetricCursor wanted, MetricCursor stored) {
         while (stored.nextMetric()) {
-            if (stored.hasLabelsOf(wanted)) {
+            if (stored.hasSameLabels(wanted)) {
                 return true;
             }
         }
@@ -63,22 +63,22 @@ final class CounterFastPath {
     }
 
     /** Returns whether the metric is a counter with only a value and, optionally, a creation time. */
-    private static boolean isSimple(MetricCursor metric) {
+    private static boolean isSimpleCounter(MetricCursor metric) {
         byte[] bytes = metric.bytes();
         int start = metric.valueStart();
-        int rest = start + HEAD_BYTES + Double.BYTES;
-        return rest <= metric.metricEnd()
+        int valueEnd = start + HEAD_BYTES + Double.BYTES;
+        return valueEnd <= metric.metricEnd()
                 && isLastField(metric, start, MetricType.COUNTER.valueTag())
                 && bytes[start + 2] == VALUE_TAG
-                && (rest == metric.metricEnd() || isLastField(metric, rest, CREATED_TAG));
+                && (valueEnd == metric.metricEnd() || isLastField(metric, valueEnd, CREATED_TAG));
     }
 
-    private static boolean isLastField(MetricCursor metric, int at, byte tag) {
-        int length = metric.metricEnd() - at - 2;
-        return length >= 0 && metric.bytes()[at] == tag && metric.bytes()[at + 1] == length;
+    private static boolean isLastField(MetricCursor metric, int offset, byte tag) {
+        int length = metric.metricEnd() - offset - 2;
+        return length >= 0 && metric.bytes()[offset] == tag && metric.bytes()[offset + 1] == length;
     }
 
-    private static double number(MetricCursor metric) {
+    private static double readCounterValue(MetricCursor metric) {
         return (double) DOUBLES.get(metric.bytes(), metric.valueStart() + HEAD_BYTES);
     }
 }

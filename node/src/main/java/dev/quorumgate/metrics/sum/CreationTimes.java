@@ -25,7 +25,7 @@ final class CreationTimes {
      * Returns the pushed families that can have a {@code _created} gauge, keyed by that gauge's name. The map is empty
      * if no pushed name has this suffix.
      */
-    static Map<String, MetricFamily> ownersIn(List<MetricFamily> pushed) {
+    static Map<String, MetricFamily> indexByCreatedName(List<MetricFamily> pushed) {
         Map<String, MetricFamily> owners = new HashMap<>();
         if (pushed.stream().anyMatch(family -> family.name().endsWith(CREATED))) {
             for (MetricFamily family : pushed) {
@@ -44,11 +44,11 @@ final class CreationTimes {
      * Returns whether {@code gauge} holds the creation times of {@code owner}: each of its series must have a plausible
      * Unix time, and the labels of an {@code owner} series.
      */
-    static boolean areOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
-        MetricCursor owned = owner.cursor();
+    static boolean isCreatedGaugeOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
+        MetricCursor ownerCursor = owner.cursor();
         for (MetricCursor metric = gauge.cursor(); metric.nextMetric(); ) {
-            double value = CheckedArithmetic.number(metric);
-            if (!(value >= TIME_MIN && value < TIME_MAX) || !CounterFastPath.advanceTo(metric, owned)) {
+            double value = CheckedArithmetic.decodeNumber(metric);
+            if (!(value >= TIME_MIN && value < TIME_MAX) || !CounterFastPath.advanceToSeries(metric, ownerCursor)) {
                 return false;
             }
         }

@@ -18,15 +18,15 @@ public final class CumulativeToDelta {
      * Returns whether {@code value} has a higher count than another value of the same stream. Timestamps cannot order
      * the values, because two exports can have the same timestamp.
      */
-    public static boolean isAhead(Metric value, Metric other) {
-        return progress(value) > progress(other);
+    public static boolean hasHigherCount(Metric value, Metric other) {
+        return cumulativeCount(value) > cumulativeCount(other);
     }
 
-    public static boolean hasCounted(Metric value) {
-        return progress(value) > 0;
+    public static boolean hasPositiveCount(Metric value) {
+        return cumulativeCount(value) > 0;
     }
 
-    private static double progress(Metric value) {
+    private static double cumulativeCount(Metric value) {
         return value.hasCounter()
                 ? value.getCounter().getValue()
                 : (double) (value.getHistogram().getSampleCount()
@@ -37,7 +37,7 @@ public final class CumulativeToDelta {
      * Returns {@code value} with the sum of {@code earlier} if it is a histogram or summary without a sum, or else
      * unchanged.
      */
-    public static Metric withSum(Metric value, Metric earlier) {
+    public static Metric fillMissingSum(Metric value, Metric earlier) {
         if (value.hasHistogram() && !value.getHistogram().hasSampleSum()) {
             return value.toBuilder()
                     .setHistogram(value.getHistogram().toBuilder()
@@ -54,7 +54,7 @@ public final class CumulativeToDelta {
     }
 
     /** Returns the delta of only the count and the sum, for two histograms whose buckets are inconsistent. */
-    public static Metric withoutBuckets(Metric earlier, Metric later) {
+    public static Metric countAndSumDelta(Metric earlier, Metric later) {
         return Metric.newBuilder()
                 .setHistogram(Histogram.newBuilder()
                         .setSampleCount(later.getHistogram().getSampleCount()
@@ -65,7 +65,7 @@ public final class CumulativeToDelta {
     }
 
     /** Decodes a metric value that a node has serialized. Returns an empty metric if the bytes are invalid. */
-    public static Metric decode(byte[] fields) {
+    public static Metric decodeValue(byte[] fields) {
         try {
             return Metric.parseFrom(fields);
         } catch (InvalidProtocolBufferException e) {
@@ -74,27 +74,27 @@ public final class CumulativeToDelta {
     }
 
     /**
-     * Returns a value without its exemplars and bucket bounds, which {@link #between} does not need from the earlier
+     * Returns a value without its exemplars and bucket bounds, which {@link #computeDelta} does not need from the earlier
      * value.
      */
-    public static Metric toRemember(Metric value) {
-        Metric.Builder kept = value.toBuilder();
+    public static Metric stripForStorage(Metric value) {
+        Metric.Builder stripped = value.toBuilder();
         if (value.hasCounter()) {
-            kept.getCounterBuilder().clearExemplar();
+            stripped.getCounterBuilder().clearExemplar();
         } else if (value.hasHistogram()) {
-            kept.getHistogramBuilder()
+            stripped.getHistogramBuilder()
                     .clearExemplars()
                     .getBucketBuilderList()
                     .forEach(bucket -> bucket.clearUpperBound().clearExemplar());
         }
-        return kept.build();
+        return stripped.build();
     }
 
     /** Adds a delta to an earlier cumulative value, and returns the new cumulative value. */
-    public static Metric plus(MetricType type, Optional<Metric> earlier, Metric delta, LongConsumer work)
+    public static Metric addDelta(MetricType type, Optional<Metric> earlier, Metric delta, LongConsumer work)
             throws NotAddableException {
-        BucketMergePolicy leniency = new BucketMergePolicy(false, kind -> {}, work);
-        Metric.Builder sum = new SeriesSum(type, GaugeMode.SUM, Increment.Origin.EXPORT, 0, Optional.of(leniency))
+        BucketMergePolicy mergePolicy = new BucketMergePolicy(false, kind -> {}, work);
+        Metric.Builder sum = new SeriesSum(type, GaugeMode.SUM, Increment.Origin.EXPORT, 0, Optional.of(mergePolicy))
                 .add(earlier, delta).toBuilder();
         if (sum.hasCounter()) {
             sum.getCounterBuilder().clearCreatedTimestamp();
@@ -103,7 +103,7 @@ public final class CumulativeToDelta {
     }
 
     /** Returns {@code later} minus {@code earlier}, keeping only the exemplars of values that have increased. */
-    public static Metric between(Metric earlier, Metric later) throws NotAddableException {
+    public static Metric computeDelta(Metric earlier, Metric later) throws NotAddableException {
         Metric.Builder delta = later.toBuilder();
         if (later.hasCounter()) {
             Counter.Builder counter = delta.getCounterBuilder();
@@ -133,18 +133,18 @@ public final class CumulativeToDelta {
         if (delta.getBucketCount() != earlier.getBucketCount()) {
             throw new NotAddableException("it has other buckets than in the previous export of its sender");
         }
-        long below = 0;
+        long previousCount = 0;
         for (int i = 0; i < delta.getBucketCount(); i++) {
             Bucket.Builder bucket = delta.getBucketBuilder(i);
             bucket.setCumulativeCount(
                     bucket.getCumulativeCount() - earlier.getBucket(i).getCumulativeCount());
-            if (bucket.getCumulativeCount() < below) {
-                throw shrunk();
+            if (bucket.getCumulativeCount() < previousCount) {
+                throw bucketDecreasedError();
             }
-            if (bucket.getCumulativeCount() == below) {
+            if (bucket.getCumulativeCount() == previousCount) {
                 bucket.clearExemplar();
             }
-            below = bucket.getCumulativeCount();
+            previousCount = bucket.getCumulativeCount();
         }
         if (delta.hasSchema()) {
             subtractNative(earlier, delta);
@@ -158,12 +158,12 @@ public final class CumulativeToDelta {
     private static void subtractNative(Histogram earlier, Histogram.Builder delta) throws NotAddableException {
         Histogram later = delta.build();
         int schema = Math.min(earlier.getSchema(), later.getSchema());
-        NativeBucketSum negative = NativeBucketSum.ofNegative(later, schema);
-        NativeBucketSum positive = NativeBucketSum.ofPositive(later, schema);
+        NativeBucketSum negative = NativeBucketSum.ofNegativeBuckets(later, schema);
+        NativeBucketSum positive = NativeBucketSum.ofPositiveBuckets(later, schema);
         if (later.getZeroCount() < earlier.getZeroCount()
-                || !negative.subtract(NativeBucketSum.ofNegative(earlier, schema))
-                || !positive.subtract(NativeBucketSum.ofPositive(earlier, schema))) {
-            throw shrunk();
+                || !negative.subtract(NativeBucketSum.ofNegativeBuckets(earlier, schema))
+                || !positive.subtract(NativeBucketSum.ofPositiveBuckets(earlier, schema))) {
+            throw bucketDecreasedError();
         }
         delta.setSchema(schema)
                 .setZeroCount(later.getZeroCount() - earlier.getZeroCount())
@@ -171,13 +171,13 @@ public final class CumulativeToDelta {
                 .clearNegativeDelta()
                 .clearPositiveSpan()
                 .clearPositiveDelta()
-                .addAllNegativeSpan(negative.spans())
-                .addAllPositiveSpan(positive.spans());
+                .addAllNegativeSpan(negative.toSpans())
+                .addAllPositiveSpan(positive.toSpans());
         negative.forEachDelta(delta::addNegativeDelta);
         positive.forEachDelta(delta::addPositiveDelta);
     }
 
-    private static NotAddableException shrunk() {
+    private static NotAddableException bucketDecreasedError() {
         return new NotAddableException(
                 "a bucket has less than in the previous export of its sender; give each process its own service.instance.id");
     }

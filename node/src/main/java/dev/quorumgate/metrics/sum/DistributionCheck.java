@@ -15,32 +15,32 @@ final class DistributionCheck {
     private DistributionCheck() {}
 
     /** Validates a histogram and returns it, with a missing count filled in from the +Inf bucket. */
-    static Histogram completed(Histogram pushed, double storedSum) throws NotAddableException {
+    static Histogram validateHistogram(Histogram pushed, double storedSum) throws NotAddableException {
         List<Bucket> buckets = new ArrayList<>(pushed.getBucketList());
         buckets.sort(Comparator.comparingDouble(Bucket::getUpperBound));
-        Bucket last = Bucket.getDefaultInstance();
+        Bucket lastBucket = Bucket.getDefaultInstance();
         for (Bucket bucket : buckets) {
             if (Double.isNaN(bucket.getUpperBound())
-                    || (last.hasUpperBound() && last.getUpperBound() == bucket.getUpperBound())) {
-                throw new NotAddableException("the bound " + CheckedArithmetic.shown(bucket.getUpperBound())
+                    || (lastBucket.hasUpperBound() && lastBucket.getUpperBound() == bucket.getUpperBound())) {
+                throw new NotAddableException("the bound " + CheckedArithmetic.formatNumber(bucket.getUpperBound())
                         + " is no number, or occurs twice");
             }
-            if (count(bucket) < count(last)) {
-                throw new NotAddableException("the buckets are not cumulative: " + shown(last) + ", but "
-                        + shown(bucket) + "; each bucket must include the lower ones");
+            if (cumulativeCount(bucket) < cumulativeCount(lastBucket)) {
+                throw new NotAddableException("the buckets are not cumulative: " + formatBucket(lastBucket) + ", but "
+                        + formatBucket(bucket) + "; each bucket must include the lower ones");
             }
-            last = bucket;
+            lastBucket = bucket;
         }
-        Histogram complete = withCount(pushed, last);
-        double count = CheckedArithmetic.count(complete.getSampleCountFloat(), complete.getSampleCount());
-        if (isInfinite(last) ? count != count(last) : count < count(last)) {
-            throw new NotAddableException("_count is " + CheckedArithmetic.shown(count) + ", but " + shown(last));
+        Histogram complete = fillMissingCount(pushed, lastBucket);
+        double count = CheckedArithmetic.selectCount(complete.getSampleCountFloat(), complete.getSampleCount());
+        if (hasInfiniteBound(lastBucket) ? count != cumulativeCount(lastBucket) : count < cumulativeCount(lastBucket)) {
+            throw new NotAddableException("_count is " + CheckedArithmetic.formatNumber(count) + ", but " + formatBucket(lastBucket));
         }
         requireSum(pushed.hasSampleSum(), count, storedSum);
         return complete;
     }
 
-    static void check(Summary pushed, double storedSum) throws NotAddableException {
+    static void validateSummary(Summary pushed, double storedSum) throws NotAddableException {
         if (!pushed.hasSampleCount() && pushed.getSampleSum() != 0) {
             throw new NotAddableException("it has _sum, but no _count");
         }
@@ -51,20 +51,20 @@ final class DistributionCheck {
      * Fills in a missing count from the +Inf bucket. A float count of 0 is treated as missing, because the text parser
      * sets it for a histogram that has fractional buckets but no count.
      */
-    private static Histogram withCount(Histogram pushed, Bucket last) throws NotAddableException {
+    private static Histogram fillMissingCount(Histogram pushed, Bucket lastBucket) throws NotAddableException {
         if (pushed.hasSampleCount() || pushed.getSampleCountFloat() > 0) {
             return pushed;
         }
-        if (isInfinite(last)) {
-            return last.getCumulativeCountFloat() > 0
+        if (hasInfiniteBound(lastBucket)) {
+            return lastBucket.getCumulativeCountFloat() > 0
                     ? pushed.toBuilder()
-                            .setSampleCountFloat(last.getCumulativeCountFloat())
+                            .setSampleCountFloat(lastBucket.getCumulativeCountFloat())
                             .build()
                     : pushed.toBuilder()
-                            .setSampleCount(last.getCumulativeCount())
+                            .setSampleCount(lastBucket.getCumulativeCount())
                             .build();
         }
-        if (count(last) > 0 || pushed.getSampleSum() != 0) {
+        if (cumulativeCount(lastBucket) > 0 || pushed.getSampleSum() != 0) {
             throw new NotAddableException(
                     "it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
         }
@@ -78,16 +78,16 @@ final class DistributionCheck {
         }
     }
 
-    private static boolean isInfinite(Bucket bucket) {
+    private static boolean hasInfiniteBound(Bucket bucket) {
         return bucket.getUpperBound() == Double.POSITIVE_INFINITY;
     }
 
-    private static double count(Bucket bucket) {
-        return CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+    private static double cumulativeCount(Bucket bucket) {
+        return CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
-    private static String shown(Bucket bucket) {
-        return "le=\"" + CheckedArithmetic.shown(bucket.getUpperBound()) + "\" is "
-                + CheckedArithmetic.shown(count(bucket));
+    private static String formatBucket(Bucket bucket) {
+        return "le=\"" + CheckedArithmetic.formatNumber(bucket.getUpperBound()) + "\" is "
+                + CheckedArithmetic.formatNumber(cumulativeCount(bucket));
     }
 }

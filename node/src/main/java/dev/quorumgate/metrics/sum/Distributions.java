@@ -18,9 +18,9 @@ public final class Distributions {
     /** Returns whether any series of a histogram family has buckets that conversion to a summary would lose. */
     public static boolean hasBuckets(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            Histogram histogram = CheckedArithmetic.value(series).getHistogram();
+            Histogram histogram = CheckedArithmetic.decodeValue(series).getHistogram();
             if (HistogramSum.isNative(histogram)
-                    || !HistogramSum.bounds(histogram).isEmpty()) {
+                    || !HistogramSum.classicBounds(histogram).isEmpty()) {
                 return true;
             }
         }
@@ -30,7 +30,7 @@ public final class Distributions {
     /** Returns whether any series of a summary family has quantiles that conversion to a histogram would lose. */
     public static boolean hasQuantiles(MetricFamily family) throws NotAddableException {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            if (CheckedArithmetic.value(series).getSummary().getQuantileCount() > 0) {
+            if (CheckedArithmetic.decodeValue(series).getSummary().getQuantileCount() > 0) {
                 return true;
             }
         }
@@ -38,40 +38,40 @@ public final class Distributions {
     }
 
     /** Returns the histogram type for a summary, and the summary type for a histogram. */
-    public static MetricType otherType(MetricType type) {
+    public static MetricType convertedType(MetricType type) {
         return type == MetricType.SUMMARY ? MetricType.HISTOGRAM : MetricType.SUMMARY;
     }
 
     /** Converts a summary family to a histogram family, or vice versa. */
-    public static MetricFamily asTheOther(MetricFamily family) throws NotAddableException {
+    public static MetricFamily convertType(MetricFamily family) throws NotAddableException {
         boolean isSummary = family.type() == MetricType.SUMMARY;
-        MetricFamily.Builder other = new MetricFamily.Builder();
+        MetricFamily.Builder converted = new MetricFamily.Builder();
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
-            Metric value = CheckedArithmetic.value(series);
-            other.add(
-                    series, (isSummary ? histogram(value.getSummary()) : summary(value.getHistogram())).toByteArray());
+            Metric value = CheckedArithmetic.decodeValue(series);
+            converted.add(
+                    series, (isSummary ? toHistogram(value.getSummary()) : toSummary(value.getHistogram())).toByteArray());
             if (series.labels().stream().anyMatch(label -> label.name().equals(isSummary ? "le" : "quantile"))) {
                 throw new NotAddableException(
                                 "it is both a summary and a histogram, so it can have neither le nor quantile as a label")
-                        .about(family.name());
+                        .withMetricName(family.name());
             }
         }
-        FamilyMetadata old = family.metadata();
-        return other.build(new FamilyMetadata(old.name(), otherType(old.type()), old.help(), old.unit()));
+        FamilyMetadata metadata = family.metadata();
+        return converted.build(new FamilyMetadata(metadata.name(), convertedType(metadata.type()), metadata.help(), metadata.unit()));
     }
 
-    private static Metric histogram(Summary summary) {
+    private static Metric toHistogram(Summary summary) {
         Histogram.Builder histogram = Histogram.newBuilder()
                 .setSampleCount(summary.getSampleCount())
                 .setSampleSum(summary.getSampleSum())
-                .addBucket(Rebucketing.bucket(Double.POSITIVE_INFINITY, (double) summary.getSampleCount()));
+                .addBucket(Rebucketing.newBucket(Double.POSITIVE_INFINITY, (double) summary.getSampleCount()));
         if (summary.hasCreatedTimestamp()) {
             histogram.setCreatedTimestamp(summary.getCreatedTimestamp());
         }
         return Metric.newBuilder().setHistogram(histogram).build();
     }
 
-    private static Metric summary(Histogram histogram) {
+    private static Metric toSummary(Histogram histogram) {
         Summary.Builder summary =
                 Summary.newBuilder().setSampleCount(histogram.getSampleCount()).setSampleSum(histogram.getSampleSum());
         if (histogram.hasCreatedTimestamp()) {

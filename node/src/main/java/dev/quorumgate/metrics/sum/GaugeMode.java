@@ -27,10 +27,10 @@ public enum GaugeMode {
     }
 
     public boolean keepsLastValue() {
-        return this == LAST || removesSeries();
+        return this == LAST || removesMissingSeries();
     }
 
-    public boolean removesSeries() {
+    public boolean removesMissingSeries() {
         return this == REPLACE || this == LAST_RUN;
     }
 

@@ -14,15 +14,15 @@ final class HistogramSum {
             "; give all senders the same buckets, or delete the metric to start again";
     private static final int SHOWN_BOUNDS_MAX = 20;
 
-    private final List<Histogram> parts;
+    private final List<Histogram> histograms;
     private final Histogram.Builder total = Histogram.newBuilder();
     private final boolean isFractional;
 
-    private HistogramSum(List<Histogram> parts) {
-        this.parts = parts;
-        this.isFractional = parts.stream()
-                .anyMatch(part -> hasFractionalCounts(part)
-                        || part.getBucketList().stream().anyMatch(bucket -> bucket.getCumulativeCountFloat() > 0));
+    private HistogramSum(List<Histogram> histograms) {
+        this.histograms = histograms;
+        this.isFractional = histograms.stream()
+                .anyMatch(histogram -> hasFractionalCounts(histogram)
+                        || histogram.getBucketList().stream().anyMatch(bucket -> bucket.getCumulativeCountFloat() > 0));
     }
 
     /**
@@ -33,16 +33,16 @@ final class HistogramSum {
         if (stored.isPresent()) {
             requireSameBuckets(stored.get(), pushed);
         }
-        return ofAlike(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
+        return sumWithSameBuckets(stored.map(old -> List.of(old, pushed)).orElse(List.of(pushed)));
     }
 
     /** Returns the sum of histograms that are known to have the same buckets, without a creation time. */
-    static Histogram.Builder ofAlike(List<Histogram> parts) throws NotAddableException {
-        HistogramSum sum = new HistogramSum(parts);
+    static Histogram.Builder sumWithSameBuckets(List<Histogram> histograms) throws NotAddableException {
+        HistogramSum sum = new HistogramSum(histograms);
         sum.addCountAndSum();
-        sum.addClassic();
-        if (isNative(parts.get(0))) {
-            sum.addNative();
+        sum.addClassicBuckets();
+        if (isNative(histograms.get(0))) {
+            sum.addNativeBuckets();
         }
         return sum.total;
     }
@@ -51,7 +51,7 @@ final class HistogramSum {
      * Lowers the resolution of a histogram with integer counts until it has at most {@code bucketsMax} native buckets,
      * or reaches the lowest resolution.
      */
-    static Histogram.Builder within(Histogram.Builder sum, int bucketsMax) throws NotAddableException {
+    static Histogram.Builder limitNativeBuckets(Histogram.Builder sum, int bucketsMax) throws NotAddableException {
         Histogram.Builder coarser = sum;
         while (coarser.getNegativeDeltaCount() + coarser.getPositiveDeltaCount() > bucketsMax
                 && coarser.getSchema() > NativeSchemas.MIN) {
@@ -59,15 +59,15 @@ final class HistogramSum {
                     .setSchema(coarser.getSchema() - 1)
                     .setZeroThreshold(coarser.getZeroThreshold())
                     .build();
-            coarser = ofAlike(List.of(coarser.build(), empty));
+            coarser = sumWithSameBuckets(List.of(coarser.build(), empty));
         }
         return coarser;
     }
 
     private static void requireSameBuckets(Histogram stored, Histogram pushed) throws NotAddableException {
-        if (!bounds(stored).equals(bounds(pushed))) {
-            throw new NotAddableException("it is pushed with the buckets " + shown(bounds(pushed)) + " and stored with "
-                    + shown(bounds(stored)) + START_AGAIN);
+        if (!classicBounds(stored).equals(classicBounds(pushed))) {
+            throw new NotAddableException("it is pushed with the buckets " + formatBounds(classicBounds(pushed)) + " and stored with "
+                    + formatBounds(classicBounds(stored)) + START_AGAIN);
         }
         if (isNative(stored) != isNative(pushed)) {
             throw new NotAddableException("only the " + (isNative(stored) ? "stored" : "pushed")
@@ -82,11 +82,11 @@ final class HistogramSum {
     private void addCountAndSum() throws NotAddableException {
         double count = 0;
         double sum = 0;
-        for (Histogram part : parts) {
-            count = CheckedArithmetic.addCounts(count, count(part));
-            sum += part.getSampleSum();
+        for (Histogram histogram : histograms) {
+            count = CheckedArithmetic.addCounts(count, sampleCount(histogram));
+            sum += histogram.getSampleSum();
         }
-        total.setSampleSum(CheckedArithmetic.finite(sum));
+        total.setSampleSum(CheckedArithmetic.requireFinite(sum));
         if (isFractional) {
             total.setSampleCountFloat(count);
         } else {
@@ -94,32 +94,32 @@ final class HistogramSum {
         }
     }
 
-    private void addClassic() throws NotAddableException {
+    private void addClassicBuckets() throws NotAddableException {
         SortedMap<Double, Bucket.Builder> buckets = new TreeMap<>();
-        for (Histogram part : parts) {
-            for (Bucket bucket : part.getBucketList()) {
+        for (Histogram histogram : histograms) {
+            for (Bucket bucket : histogram.getBucketList()) {
                 Bucket.Builder sum = buckets.computeIfAbsent(
-                        bound(bucket), bound -> Bucket.newBuilder().setUpperBound(bound));
-                add(sum, count(bucket));
+                        normalizedBound(bucket), bound -> Bucket.newBuilder().setUpperBound(bound));
+                addToBucket(sum, cumulativeCount(bucket));
                 if (bucket.hasExemplar()) {
                     sum.setExemplar(bucket.getExemplar());
                 }
             }
         }
         // Some clients omit the +Inf bucket, which equals the count.
-        Bucket.Builder last = buckets.get(Double.POSITIVE_INFINITY);
-        for (Histogram part : parts) {
-            if (last != null
-                    && part.getBucketList().stream().noneMatch(bucket -> bound(bucket) == Double.POSITIVE_INFINITY)) {
-                add(last, count(part));
+        Bucket.Builder infiniteBucket = buckets.get(Double.POSITIVE_INFINITY);
+        for (Histogram histogram : histograms) {
+            if (infiniteBucket != null
+                    && histogram.getBucketList().stream().noneMatch(bucket -> normalizedBound(bucket) == Double.POSITIVE_INFINITY)) {
+                addToBucket(infiniteBucket, sampleCount(histogram));
             }
         }
         buckets.values().forEach(total::addBucket);
     }
 
-    private void add(Bucket.Builder bucket, double more) throws NotAddableException {
+    private void addToBucket(Bucket.Builder bucket, double addedCount) throws NotAddableException {
         double count = CheckedArithmetic.addCounts(
-                CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), more);
+                CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), addedCount);
         if (isFractional) {
             bucket.setCumulativeCountFloat(count);
         } else {
@@ -131,37 +131,37 @@ final class HistogramSum {
      * Adds the native buckets at the lowest resolution of all inputs. Resolutions can differ because clients lower
      * theirs when they have too many buckets.
      */
-    private void addNative() throws NotAddableException {
-        int schema = parts.stream().mapToInt(Histogram::getSchema).min().orElseThrow();
+    private void addNativeBuckets() throws NotAddableException {
+        int schema = histograms.stream().mapToInt(Histogram::getSchema).min().orElseThrow();
         NativeBucketSum negative = new NativeBucketSum(schema);
         NativeBucketSum positive = new NativeBucketSum(schema);
-        double zeros = 0;
-        for (Histogram part : parts) {
-            negative.addNegative(part);
-            positive.addPositive(part);
-            zeros = CheckedArithmetic.addCounts(
-                    zeros, CheckedArithmetic.count(part.getZeroCountFloat(), part.getZeroCount()));
-            if (part.getExemplarsCount() > 0) {
-                total.clearExemplars().addAllExemplars(part.getExemplarsList());
+        double zeroCount = 0;
+        for (Histogram histogram : histograms) {
+            negative.addNegativeBuckets(histogram);
+            positive.addPositiveBuckets(histogram);
+            zeroCount = CheckedArithmetic.addCounts(
+                    zeroCount, CheckedArithmetic.selectCount(histogram.getZeroCountFloat(), histogram.getZeroCount()));
+            if (histogram.getExemplarsCount() > 0) {
+                total.clearExemplars().addAllExemplars(histogram.getExemplarsList());
             }
         }
-        total.setSchema(schema).setZeroThreshold(parts.get(0).getZeroThreshold());
-        writeNative(total, negative, zeros, positive, isFractional);
+        total.setSchema(schema).setZeroThreshold(histograms.get(0).getZeroThreshold());
+        writeNativeBuckets(total, negative, zeroCount, positive, isFractional);
     }
 
-    static void writeNative(
+    static void writeNativeBuckets(
             Histogram.Builder total,
             NativeBucketSum negative,
-            double zeros,
+            double zeroCount,
             NativeBucketSum positive,
             boolean isFractional) {
-        total.addAllNegativeSpan(negative.spans()).addAllPositiveSpan(positive.spans());
+        total.addAllNegativeSpan(negative.toSpans()).addAllPositiveSpan(positive.toSpans());
         if (isFractional) {
-            total.setZeroCountFloat(zeros);
+            total.setZeroCountFloat(zeroCount);
             negative.forEachCount(total::addNegativeCount);
             positive.forEachCount(total::addPositiveCount);
         } else {
-            total.setZeroCount((long) zeros);
+            total.setZeroCount((long) zeroCount);
             negative.forEachDelta(total::addNegativeDelta);
             positive.forEachDelta(total::addPositiveDelta);
         }
@@ -181,29 +181,29 @@ final class HistogramSum {
         return histogram.getSampleCountFloat() > 0 || histogram.getZeroCountFloat() > 0;
     }
 
-    static double count(Bucket bucket) {
-        return CheckedArithmetic.count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+    static double cumulativeCount(Bucket bucket) {
+        return CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
-    static double count(Histogram histogram) {
-        return CheckedArithmetic.count(histogram.getSampleCountFloat(), histogram.getSampleCount());
+    static double sampleCount(Histogram histogram) {
+        return CheckedArithmetic.selectCount(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
     /** Returns a bucket's upper bound, normalized so that 0 and -0, and all NaNs, have the same bits. */
-    static double bound(Bucket bucket) {
+    static double normalizedBound(Bucket bucket) {
         return Double.isNaN(bucket.getUpperBound()) ? Double.NaN : bucket.getUpperBound() + 0.0;
     }
 
     /** Returns the sorted upper bounds of the classic buckets, excluding +Inf. */
-    static List<Double> bounds(Histogram histogram) {
+    static List<Double> classicBounds(Histogram histogram) {
         return histogram.getBucketList().stream()
-                .map(HistogramSum::bound)
+                .map(HistogramSum::normalizedBound)
                 .filter(bound -> bound != Double.POSITIVE_INFINITY)
                 .sorted()
                 .toList();
     }
 
-    private static String shown(List<Double> bounds) {
+    private static String formatBounds(List<Double> bounds) {
         return bounds.size() > SHOWN_BOUNDS_MAX
                 ? bounds.subList(0, SHOWN_BOUNDS_MAX) + " and " + (bounds.size() - SHOWN_BOUNDS_MAX) + " more"
                 : bounds.toString();

@@ -43,12 +43,12 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
 
     /** Creates the increment for a family, leaving its labels unchanged. */
     public static Increment of(MetricFamily family, Aggregation aggregation) {
-        Optional<String> key = aggregation.gaugeKeyOf(family.name());
+        Optional<String> key = aggregation.findGaugeKey(family.name());
         // A pattern such as process_* is not meant for the counters among its metrics.
         boolean isGauge = key.filter(
-                        each -> !Aggregation.isPattern(each) || !family.name().endsWith("_total"))
+                        gaugeKey -> !Aggregation.isPattern(gaugeKey) || !family.name().endsWith("_total"))
                 .isPresent();
-        return new Increment(family, aggregation.modeOf(key), isGauge);
+        return new Increment(family, aggregation.gaugeModeOf(key), isGauge);
     }
 
     /**
@@ -59,28 +59,28 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
      * @param work called before each operation with its cost, in work units of about 0.1 µs; may throw to abort
      */
     public MetricFamily addTo(
-            MetricFamily stored, Origin origin, long timeNanos, Optional<BucketMergePolicy> leniency, LongConsumer work)
+            MetricFamily stored, Origin origin, long timeNanos, Optional<BucketMergePolicy> mergePolicy, LongConsumer work)
             throws NotAddableException {
         work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
         MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
-        if (!storedType.fits(family.type())) {
-            throw new NotAddableException(NotAddableException.subject(family.name()) + "it is pushed as "
-                    + family.type().word() + " and stored as " + storedType.word()
+        if (!storedType.isCompatibleWith(family.type())) {
+            throw new NotAddableException(NotAddableException.messagePrefix(family.name()) + "it is pushed as "
+                    + family.type().lowerCaseName() + " and stored as " + storedType.lowerCaseName()
                     + "; use another name, or delete the metric to start again");
         }
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
-        MetricFamily added = family.as(type);
+        MetricFamily added = family.withType(type);
         MetricFamily total = type == MetricType.COUNTER && origin != Origin.LEVEL
-                ? CounterFastPath.add(stored, added, origin)
+                ? CounterFastPath.tryAdd(stored, added, origin)
                 : null;
         return total != null
                 ? total
-                : merge(stored.as(type), added, new SeriesSum(type, mode, origin, timeNanos, leniency), work);
+                : mergeSeries(stored.withType(type), added, new SeriesSum(type, mode, origin, timeNanos, mergePolicy), work);
     }
 
     /** Returns whether stored series that are missing from this increment must be removed. */
-    public boolean replacesAll(MetricFamily stored) {
-        return mode.removesSeries() && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
+    public boolean replacesAllSeries(MetricFamily stored) {
+        return mode.removesMissingSeries() && !GaugeMode.isIgnoredFor(family.type()) && !isCounter(stored);
     }
 
     /** Returns whether pushed values are added to this stored family, instead of replacing its values. */
@@ -98,42 +98,42 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 || (stored.type() == MetricType.UNTYPED && stored.name().endsWith("_total") && !isGaugeByRule);
     }
 
-    private static MetricFamily merge(MetricFamily stored, MetricFamily pushed, SeriesSum sum, LongConsumer work)
+    private static MetricFamily mergeSeries(MetricFamily stored, MetricFamily pushed, SeriesSum sum, LongConsumer work)
             throws NotAddableException {
         MetricFamily.Builder totals = new MetricFamily.Builder();
-        MetricCursor old = stored.cursor();
-        MetricCursor added = pushed.cursor();
-        MetricCursor first = new MetricCursor();
-        boolean hasOld = old.nextMetric();
-        boolean hasAdded = added.nextMetric();
-        while (hasAdded) {
-            while (hasOld && !old.hasLabelsOf(added) && old.compareLabels(added) < 0) {
-                totals.add(old);
-                hasOld = old.nextMetric();
+        MetricCursor storedCursor = stored.cursor();
+        MetricCursor pushedCursor = pushed.cursor();
+        MetricCursor currentSeries = new MetricCursor();
+        boolean hasStored = storedCursor.nextMetric();
+        boolean hasPushed = pushedCursor.nextMetric();
+        while (hasPushed) {
+            while (hasStored && !storedCursor.hasSameLabels(pushedCursor) && storedCursor.compareLabels(pushedCursor) < 0) {
+                totals.add(storedCursor);
+                hasStored = storedCursor.nextMetric();
             }
-            first.moveTo(added);
-            List<Label> labels = added.labels();
+            currentSeries.moveTo(pushedCursor);
+            List<Label> labels = pushedCursor.labels();
             try {
                 requireNoClearMode(labels);
                 Optional<Metric> total = Optional.empty();
-                if (hasOld && old.hasLabelsOf(added)) {
-                    total = Optional.of(CheckedArithmetic.value(old));
-                    hasOld = old.nextMetric();
+                if (hasStored && storedCursor.hasSameLabels(pushedCursor)) {
+                    total = Optional.of(CheckedArithmetic.decodeValue(storedCursor));
+                    hasStored = storedCursor.nextMetric();
                 }
-                for (; hasAdded && added.hasLabelsOf(first); hasAdded = added.nextMetric()) {
-                    int bytes = added.metricEnd()
-                            - added.valueStart()
+                for (; hasPushed && pushedCursor.hasSameLabels(currentSeries); hasPushed = pushedCursor.nextMetric()) {
+                    int bytes = pushedCursor.metricEnd()
+                            - pushedCursor.valueStart()
                             + total.map(Metric::getSerializedSize).orElse(0);
                     work.accept(SERIES_STEPS + bytes / DECODED_BYTES_PER_STEP);
-                    total = Optional.of(sum.add(total, CheckedArithmetic.value(added)));
+                    total = Optional.of(sum.add(total, CheckedArithmetic.decodeValue(pushedCursor)));
                 }
                 totals.add(labels, total.orElseThrow().toByteArray());
             } catch (NotAddableException e) {
-                throw e.about(pushed.name() + Label.format(labels));
+                throw e.withMetricName(pushed.name() + Label.format(labels));
             }
         }
-        for (; hasOld; hasOld = old.nextMetric()) {
-            totals.add(old);
+        for (; hasStored; hasStored = storedCursor.nextMetric()) {
+            totals.add(storedCursor);
         }
         return totals.build(pushed.metadata());
     }

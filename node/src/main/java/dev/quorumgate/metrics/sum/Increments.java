@@ -32,14 +32,14 @@ public final class Increments {
     private static final int NAMES_PER_STEP = 8;
 
     private final Aggregation aggregation;
-    private final long patterns;
+    private final long patternCount;
     private final LongConsumer work;
     private final SortedMap<String, Increment> byName = new TreeMap<>(CodePointOrder.INSTANCE);
     private Optional<String> hint = Optional.empty();
 
     private Increments(Aggregation aggregation, LongConsumer work) {
         this.aggregation = aggregation;
-        this.patterns = aggregation.gauges().keySet().stream()
+        this.patternCount = aggregation.gauges().keySet().stream()
                 .filter(Aggregation::isPattern)
                 .count();
         this.work = work;
@@ -48,7 +48,7 @@ public final class Increments {
     /**
      * Computes the increments for a push.
      *
-     * @param mayJoin true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into one
+     * @param canCombine true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into one
      *     family, whose series have no {@code le} label
      * @param storedTypes looks up the type under which any group stores a metric name
      * @param work the work meter callback, as in {@link Increment#addTo}
@@ -56,26 +56,26 @@ public final class Increments {
     public static Increments of(
             List<MetricFamily> pushed,
             Aggregation aggregation,
-            boolean mayJoin,
+            boolean canCombine,
             Function<String, Optional<MetricType>> storedTypes,
             LongConsumer work)
             throws NotAddableException {
         Increments increments = new Increments(aggregation, work);
         List<MetricFamily> families =
                 pushed.stream().filter(family -> family.metricCount() > 0).toList();
-        Map<String, MetricFamily> owners = CreationTimes.ownersIn(families);
+        Map<String, MetricFamily> owners = CreationTimes.indexByCreatedName(families);
         for (MetricFamily family : families) {
-            increments.add(family, owners.get(family.name()));
+            increments.addFamily(family, owners.get(family.name()));
         }
-        for (UntypedDistribution parts : UntypedDistribution.in(families)) {
-            increments.join(parts, mayJoin, storedTypes);
+        for (UntypedDistribution distribution : UntypedDistribution.findAll(families)) {
+            increments.addUntypedDistribution(distribution, canCombine, storedTypes);
         }
-        increments.byName.replaceAll((name, increment) -> relabelled(increment, aggregation, work));
+        increments.byName.replaceAll((name, increment) -> relabelForTotals(increment, aggregation, work));
         return increments;
     }
 
     /** Returns the increments, sorted by family name. */
-    public Collection<Increment> all() {
+    public Collection<Increment> sortedByName() {
         return byName.values();
     }
 
@@ -87,25 +87,25 @@ public final class Increments {
         return hint;
     }
 
-    private void add(MetricFamily family, @Nullable MetricFamily owner) throws NotAddableException {
+    private void addFamily(MetricFamily family, @Nullable MetricFamily owner) throws NotAddableException {
         String name = family.name();
-        spendOnMode(name);
-        boolean isNamed = aggregation.gauges().containsKey(name);
-        if (owner != null && family.type() == MetricType.GAUGE && !isNamed && areCreationTimes(owner, family)) {
+        chargeModeLookup(name);
+        boolean isListedInRule = aggregation.gauges().containsKey(name);
+        if (owner != null && family.type() == MetricType.GAUGE && !isListedInRule && isCreatedGaugeOf(owner, family)) {
             // Client libraries give a metric and its _created gauge the same HELP text.
             if (family.metadata().help().isEmpty()
                     || !family.metadata().help().equals(owner.metadata().help())) {
-                note(
+                recordHint(
                         name,
                         "was taken for the creation time of a counter, and dropped; name it in 'gauges' of the rule to keep it");
             }
             return;
         }
         if (owner != null) {
-            note(name, "is kept, but OpenMetrics reserves this name, so all scrapes use the text format; rename it");
+            recordHint(name, "is kept, but OpenMetrics reserves this name, so all scrapes use the text format; rename it");
         }
-        if (isNamed && GaugeMode.isIgnoredFor(family.type())) {
-            note(name, "is a " + family.type().word() + ", so it is added up although 'gauges' of the rule names it");
+        if (isListedInRule && GaugeMode.isIgnoredFor(family.type())) {
+            recordHint(name, "is a " + family.type().lowerCaseName() + ", so it is added up although 'gauges' of the rule names it");
         }
         byName.put(name, Increment.of(family, aggregation));
     }
@@ -114,57 +114,57 @@ public final class Increments {
      * Returns the gauge mode that the aggregation settings assign to a family, or {@code LAST} if the family is not a
      * gauge.
      */
-    public static GaugeMode modeOf(MetricFamily family, Aggregation aggregation, LongConsumer work) {
+    public static GaugeMode gaugeModeOf(MetricFamily family, Aggregation aggregation, LongConsumer work) {
         if (family.type() != MetricType.GAUGE) {
             return GaugeMode.LAST;
         }
-        new Increments(aggregation, work).spendOnMode(family.name());
+        new Increments(aggregation, work).chargeModeLookup(family.name());
         return Increment.of(family, aggregation).mode();
     }
 
-    private void spendOnMode(String name) {
-        work.accept(aggregation.gauges().size() / NAMES_PER_STEP + patterns * (1 + name.length() / BYTES_PER_STEP));
+    private void chargeModeLookup(String name) {
+        work.accept(aggregation.gauges().size() / NAMES_PER_STEP + patternCount * (1 + name.length() / BYTES_PER_STEP));
     }
 
-    private boolean areCreationTimes(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
+    private boolean isCreatedGaugeOf(MetricFamily owner, MetricFamily gauge) throws NotAddableException {
         work.accept(owner.metricCount() + 2L * gauge.metricCount());
-        return CreationTimes.areOf(owner, gauge);
+        return CreationTimes.isCreatedGaugeOf(owner, gauge);
     }
 
-    private void join(UntypedDistribution parts, boolean mayJoin, Function<String, Optional<MetricType>> storedTypes)
+    private void addUntypedDistribution(UntypedDistribution distribution, boolean canCombine, Function<String, Optional<MetricType>> storedTypes)
             throws NotAddableException {
-        List<Increment> each = parts.families().stream()
+        List<Increment> components = distribution.families().stream()
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))
                 .toList();
-        if (each.stream().anyMatch(Increment::isGaugeByRule)) {
+        if (components.stream().anyMatch(Increment::isGaugeByRule)) {
             return; // the rule takes precedence
         }
-        if (!parts.areDistribution()) {
-            String name = each.get(0).family().name();
-            if (each.get(0).mode().keepsLastValue()
+        if (!distribution.isHistogramOrSummary()) {
+            String name = components.get(0).family().name();
+            if (components.get(0).mode().keepsLastValue()
                     && storedTypes.apply(name).orElse(MetricType.UNTYPED) == MetricType.UNTYPED) {
-                note(
+                recordHint(
                         name,
                         "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
             }
-        } else if (!mayJoin || byName.containsKey(parts.name()) || parts.collideWith(storedTypes)) {
-            each.forEach(part -> byName.put(part.family().name(), new Increment(part.family(), GaugeMode.SUM, false)));
+        } else if (!canCombine || byName.containsKey(distribution.name()) || distribution.collidesWithStored(storedTypes)) {
+            components.forEach(component -> byName.put(component.family().name(), new Increment(component.family(), GaugeMode.SUM, false)));
         } else {
-            for (MetricFamily family : parts.families()) {
-                work.accept(stepsToDecode(family));
+            for (MetricFamily family : distribution.families()) {
+                work.accept(decodingCost(family));
                 byName.remove(family.name());
             }
-            byName.put(parts.name(), new Increment(parts.joined(), GaugeMode.LAST, false));
+            byName.put(distribution.name(), new Increment(distribution.toTypedFamily(), GaugeMode.LAST, false));
         }
     }
 
     /** Returns the increment without the labels that totals omit, with its series sorted by the remaining labels. */
-    public static Increment relabelled(Increment increment, Aggregation aggregation, LongConsumer work) {
+    public static Increment relabelForTotals(Increment increment, Aggregation aggregation, LongConsumer work) {
         MetricFamily family = increment.family();
         if (aggregation.droppedLabels().isEmpty() && !hasEmptyLabel(family)) {
             return increment;
         }
-        work.accept(stepsToDecode(family));
+        work.accept(decodingCost(family));
         List<PushedMetric> metrics = new ArrayList<>(family.metricCount());
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
             metrics.add(new PushedMetric(
@@ -185,13 +185,13 @@ public final class Increments {
         return false;
     }
 
-    private static long stepsToDecode(MetricFamily family) {
+    private static long decodingCost(MetricFamily family) {
         return (long) SERIES_STEPS * family.metricCount() + family.byteCount() / BYTES_PER_STEP;
     }
 
-    private void note(String name, String rest) {
+    private void recordHint(String name, String message) {
         if (hint.isEmpty()) {
-            hint = Optional.of(Utf16.cut(name, SHOWN_MAX) + " " + rest);
+            hint = Optional.of(Utf16.truncate(name, SHOWN_MAX) + " " + message);
         }
     }
 }

@@ -25,32 +25,32 @@ public final class LegacySums {
      *
      * @param stored looks up a stored family of the group by name
      */
-    public static List<MetricFamily> add(
+    public static List<MetricFamily> addToTotals(
             Aggregation aggregation,
             List<MetricFamily> pushed,
             Function<String, Optional<MetricFamily>> stored,
             long timeNanos)
             throws NotAddableException {
-        Map<String, MetricFamily> creationTimes = CreationTimes.ownersIn(pushed);
+        Map<String, MetricFamily> creationTimes = CreationTimes.indexByCreatedName(pushed);
         List<MetricFamily> totals = new ArrayList<>(pushed.size());
         for (MetricFamily family : pushed) {
             String name = family.name();
             if (family.metricCount() > 0 && !(family.type() == MetricType.GAUGE && creationTimes.containsKey(name))) {
                 Optional<String> key = Optional.of(name).filter(aggregation.gauges()::containsKey);
-                MetricFamily before = stored.apply(name).orElseGet(() -> MetricFamily.empty(family.metadata()));
-                MetricFamily total = new Increment(family, aggregation.modeOf(key), key.isPresent())
-                        .addTo(before, Increment.Origin.LEGACY_PUSH, timeNanos, Optional.empty(), steps -> {});
-                requireSize(total, total.metricCount() > before.metricCount() ? BYTES_MAX : GROWN_BYTES_MAX);
+                MetricFamily storedFamily = stored.apply(name).orElseGet(() -> MetricFamily.empty(family.metadata()));
+                MetricFamily total = new Increment(family, aggregation.gaugeModeOf(key), key.isPresent())
+                        .addTo(storedFamily, Increment.Origin.LEGACY_PUSH, timeNanos, Optional.empty(), steps -> {});
+                checkSizeLimit(total, total.metricCount() > storedFamily.metricCount() ? BYTES_MAX : GROWN_BYTES_MAX);
                 totals.add(total);
             }
         }
         return totals;
     }
 
-    private static void requireSize(MetricFamily total, int limit) throws NotAddableException {
+    private static void checkSizeLimit(MetricFamily total, int limit) throws NotAddableException {
         if (total.byteCount() > limit) {
             throw new NotAddableException(
-                    NotAddableException.subject(total.name()) + "its " + total.metricCount() + " series would take "
+                    NotAddableException.messagePrefix(total.name()) + "its " + total.metricCount() + " series would take "
                             + total.byteCount() + " bytes, and the limit is " + limit
                             + " until all members are upgraded",
                     true);

@@ -22,10 +22,10 @@ import java.util.TreeSet;
  *
  * @param nativeBucketsMax the number of native buckets above which the total's resolution is lowered
  */
-record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeBucketsMax) {
-    private static final long SHOWN_NANOS = Duration.ofHours(1).toNanos();
-    private static final long KEPT_NANOS = Duration.ofDays(30).toNanos();
-    private static final int UNSENT_MAX = 300;
+record MixedHistogramSum(BucketMergePolicy mergePolicy, long timeNanos, int nativeBucketsMax) {
+    private static final long STALE_EXPOSED_NANOS = Duration.ofHours(1).toNanos();
+    private static final long STALE_RETENTION_NANOS = Duration.ofDays(30).toNanos();
+    private static final int STALE_BUCKETS_MAX = 300;
 
     /** The lowest schema whose buckets are at most 9% wide. A higher resolution does not justify resetting a total. */
     private static final int FINE_SCHEMA = 3;
@@ -34,7 +34,7 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
      * The gap between pushes that a reset waits for, because a reset loses everything added since the last scrape.
      * {@link #RESET_LATEST_NANOS} limits the wait.
      */
-    private static final long PAUSE_NANOS = Duration.ofMinutes(2).toNanos();
+    private static final long RESET_GAP_NANOS = Duration.ofMinutes(2).toNanos();
 
     private static final long RESET_LATEST_NANOS = Duration.ofHours(6).toNanos();
 
@@ -42,16 +42,16 @@ record MixedHistogramSum(BucketMergePolicy leniency, long timeNanos, int nativeB
      * Returns whether the total must be reset to adopt the pushed buckets. A total cannot get finer native buckets
      * otherwise, because Prometheus treats them as a reset.
      */
-    boolean restarts(Histogram stored, Histogram pushed) {
-        if (!leniency.mayRestart()
-                || !StaleBuckets.areIn(stored)
-                || HistogramSum.count(pushed) == 0
+    boolean shouldResetTotal(Histogram stored, Histogram pushed) {
+        if (!mergePolicy.canReset()
+                || !StaleBuckets.isPresentIn(stored)
+                || HistogramSum.sampleCount(pushed) == 0
                 || needsNativeBuckets(stored, pushed)) {
             return false;
         }
-        StaleBuckets unsent = StaleBuckets.of(stored);
-        long resetAfterNanos = timeNanos - unsent.addedNanos() >= PAUSE_NANOS ? SHOWN_NANOS : RESET_LATEST_NANOS;
-return unsent.nativeSince() != 0 && timeNanos - unsent.nativeSince() >= resetAfterNanos;
+        StaleBuckets stale = StaleBuckets.readFrom(stored);
+        long resetAfterNanos = timeNanos - stale.lastAddedNanos() >= RESET_GAP_NANOS ? STALE_EXPOSED_NANOS : RESET_LATEST_NANOS;
+return stale.nativeStaleSince() != 0 && timeNanos - stale.nativeStaleSince() >= resetAfterNanos;
     }
 
     private static boolean needsNativeBuckets(Histogram stored, Histogram pushed) {
@@ -62,28 +62,28 @@ return unsent.nativeSince() != 0 && timeNanos - unsent.nativeSince() >= resetAft
     }
 
     Histogram.Builder add(Histogram stored, Histogram pushed) throws NotAddableException {
-        boolean isNeeded = needsNativeBuckets(stored, pushed);
-        List<Double> sent = HistogramSum.bounds(pushed);
-        if (isNeeded
-                && !StaleBuckets.areIn(stored)
+        boolean needsNative = needsNativeBuckets(stored, pushed);
+        List<Double> pushedBounds = HistogramSum.classicBounds(pushed);
+        if (needsNative
+                && !StaleBuckets.isPresentIn(stored)
                 && HistogramSum.isNative(stored) == HistogramSum.isNative(pushed)
-                && sent.equals(HistogramSum.bounds(stored))) {
-            return HistogramSum.within(HistogramSum.ofAlike(List.of(stored, pushed)), nativeBucketsMax);
+                && pushedBounds.equals(HistogramSum.classicBounds(stored))) {
+            return HistogramSum.limitNativeBuckets(HistogramSum.sumWithSameBuckets(List.of(stored, pushed)), nativeBucketsMax);
         }
-        if (HistogramSum.count(pushed) == 0) {
+        if (HistogramSum.sampleCount(pushed) == 0) {
             return stored.toBuilder(); // an idle sender does not affect the buckets
         }
-        leniency.work().accept(stepsToConvert(stored) + stepsToConvert(pushed));
-        StaleBuckets before = StaleBuckets.of(stored);
+        mergePolicy.work().accept(rebucketingCost(stored) + rebucketingCost(pushed));
+        StaleBuckets previousStale = StaleBuckets.readFrom(stored);
         Histogram.Builder total =
-                HistogramSum.within(HistogramSum.ofAlike(alike(withHidden(stored, before), pushed)), nativeBucketsMax);
-        SortedMap<Double, StaleBuckets.Classic> unsent = hideUnsent(total, Set.copyOf(sent), before);
-        long staleSince = before.nativeSince() == 0 ? timeNanos : before.nativeSince();
-new StaleBuckets(isNeeded ? 0 : staleSince, timeNanos, unsent)
+                HistogramSum.limitNativeBuckets(HistogramSum.sumWithSameBuckets(alignBuckets(restoreHiddenBuckets(stored, previousStale), pushed)), nativeBucketsMax);
+        SortedMap<Double, StaleBuckets.ClassicBucket> stale = hideStaleBuckets(total, Set.copyOf(pushedBounds), previousStale);
+        long staleSince = previousStale.nativeStaleSince() == 0 ? timeNanos : previousStale.nativeStaleSince();
+new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale)
                 .writeTo(total);
-        if (unsent.values().stream().anyMatch(this::isShown)
+        if (stale.values().stream().anyMatch(this::isExposed)
                 || (HistogramSum.isNative(stored) && !HistogramSum.isNative(pushed))) {
-            leniency.warnings().accept(Warning.Kind.OTHER_BUCKETS);
+            mergePolicy.warnings().accept(Warning.Kind.OTHER_BUCKETS);
         }
         return total;
     }
@@ -92,60 +92,60 @@ new StaleBuckets(isNeeded ? 0 : staleSince, timeNanos, unsent)
      * Returns the extra work units for rebucketing a histogram. The decoding cost already covers a typical number of
      * buckets.
      */
-    private static long stepsToConvert(Histogram part) {
-        return 4L * Math.max(0, part.getPositiveDeltaCount() + part.getNegativeDeltaCount() - UNSENT_MAX);
+    private static long rebucketingCost(Histogram histogram) {
+        return 4L * Math.max(0, histogram.getPositiveDeltaCount() + histogram.getNegativeDeltaCount() - STALE_BUCKETS_MAX);
     }
 
-    private static Histogram withHidden(Histogram stored, StaleBuckets unsent) {
-        Histogram.Builder whole = stored.toBuilder();
-        Set<Double> shown = Set.copyOf(HistogramSum.bounds(stored));
-        unsent.classic().forEach((bound, bucket) -> {
-            if (!shown.contains(bound)) {
-                whole.addBucket(Rebucketing.bucket(bound, bucket.count()));
+    private static Histogram restoreHiddenBuckets(Histogram stored, StaleBuckets stale) {
+        Histogram.Builder complete = stored.toBuilder();
+        Set<Double> exposedBounds = Set.copyOf(HistogramSum.classicBounds(stored));
+        stale.classic().forEach((bound, bucket) -> {
+            if (!exposedBounds.contains(bound)) {
+                complete.addBucket(Rebucketing.newBucket(bound, bucket.count()));
             }
         });
-        return whole.build();
+        return complete.build();
     }
 
-    private static List<Histogram> alike(Histogram stored, Histogram pushed) throws NotAddableException {
-        SortedSet<Double> bounds = new TreeSet<>(HistogramSum.bounds(stored));
-        bounds.addAll(HistogramSum.bounds(pushed));
-        Histogram model = HistogramSum.isNative(stored) ? stored : pushed;
-        List<Histogram> parts = new ArrayList<>();
-        for (Histogram part : List.of(stored, pushed)) {
-            parts.add(Rebucketing.withBounds(
-                    HistogramSum.isNative(model) ? Rebucketing.withNativeBucketsLike(part, model) : part, bounds));
+    private static List<Histogram> alignBuckets(Histogram stored, Histogram pushed) throws NotAddableException {
+        SortedSet<Double> bounds = new TreeSet<>(HistogramSum.classicBounds(stored));
+        bounds.addAll(HistogramSum.classicBounds(pushed));
+        Histogram template = HistogramSum.isNative(stored) ? stored : pushed;
+        List<Histogram> aligned = new ArrayList<>();
+        for (Histogram histogram : List.of(stored, pushed)) {
+            aligned.add(Rebucketing.addMissingBuckets(
+                    HistogramSum.isNative(template) ? Rebucketing.alignNativeBuckets(histogram, template) : histogram, bounds));
         }
-        return parts;
+        return aligned;
     }
 
     /**
      * Removes from {@code total} the classic buckets that have not been pushed recently, and returns all stale buckets
      * that are still tracked.
      */
-    private SortedMap<Double, StaleBuckets.Classic> hideUnsent(
-            Histogram.Builder total, Set<Double> sent, StaleBuckets before) {
-        SortedMap<Double, StaleBuckets.Classic> unsent = new TreeMap<>();
-        List<Bucket> all = List.copyOf(total.getBucketList());
+    private SortedMap<Double, StaleBuckets.ClassicBucket> hideStaleBuckets(
+            Histogram.Builder total, Set<Double> pushedBounds, StaleBuckets previousStale) {
+        SortedMap<Double, StaleBuckets.ClassicBucket> stale = new TreeMap<>();
+        List<Bucket> buckets = List.copyOf(total.getBucketList());
         total.clearBucket();
-        for (Bucket bucket : all) {
+        for (Bucket bucket : buckets) {
             double bound = bucket.getUpperBound();
-            StaleBuckets.Classic old = before.classic().get(bound);
-            StaleBuckets.Classic next =
-                    new StaleBuckets.Classic(old == null ? timeNanos : old.since(), HistogramSum.count(bucket));
-            if (sent.contains(bound) || bound == Double.POSITIVE_INFINITY) {
+            StaleBuckets.ClassicBucket previous = previousStale.classic().get(bound);
+            StaleBuckets.ClassicBucket updated =
+                    new StaleBuckets.ClassicBucket(previous == null ? timeNanos : previous.staleSince(), HistogramSum.cumulativeCount(bucket));
+            if (pushedBounds.contains(bound) || bound == Double.POSITIVE_INFINITY) {
                 total.addBucket(bucket);
-            } else if (timeNanos - next.since() < KEPT_NANOS && unsent.size() < Math.max(UNSENT_MAX, sent.size())) {
-                unsent.put(bound, next);
-                if (isShown(next)) {
+            } else if (timeNanos - updated.staleSince() < STALE_RETENTION_NANOS && stale.size() < Math.max(STALE_BUCKETS_MAX, pushedBounds.size())) {
+                stale.put(bound, updated);
+                if (isExposed(updated)) {
                     total.addBucket(bucket);
                 }
             }
         }
-        return unsent;
+        return stale;
     }
 
-    private boolean isShown(StaleBuckets.Classic bucket) {
-        return timeNanos - bucket.since() < SHOWN_NANOS;
+    private boolean isExposed(StaleBuckets.ClassicBucket bucket) {
+        return timeNanos - bucket.staleSince() < STALE_EXPOSED_NANOS;
     }
 }

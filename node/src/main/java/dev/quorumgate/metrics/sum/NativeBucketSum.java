@@ -35,15 +35,15 @@ final class NativeBucketSum {
     }
 
     /** Returns a histogram's negative buckets at the given schema, which must not exceed the histogram's schema. */
-    static NativeBucketSum ofNegative(Histogram histogram, int schema) throws NotAddableException {
+    static NativeBucketSum ofNegativeBuckets(Histogram histogram, int schema) throws NotAddableException {
         NativeBucketSum sum = new NativeBucketSum(schema);
-        sum.addNegative(histogram);
+        sum.addNegativeBuckets(histogram);
         return sum;
     }
 
-    static NativeBucketSum ofPositive(Histogram histogram, int schema) throws NotAddableException {
+    static NativeBucketSum ofPositiveBuckets(Histogram histogram, int schema) throws NotAddableException {
         NativeBucketSum sum = new NativeBucketSum(schema);
-        sum.addPositive(histogram);
+        sum.addPositiveBuckets(histogram);
         return sum;
     }
 
@@ -51,29 +51,29 @@ final class NativeBucketSum {
         NativeBucketSum sum = new NativeBucketSum(schema);
         sum.indexes = new int[byIndex.size()];
         sum.counts = new double[byIndex.size()];
-        byIndex.forEach(sum::append);
+        byIndex.forEach(sum::appendBucket);
         return sum;
     }
 
-    void addNegative(Histogram part) throws NotAddableException {
+    void addNegativeBuckets(Histogram histogram) throws NotAddableException {
         add(
-                part.getSchema(),
-                part.getNegativeSpanList(),
-                HistogramSum.hasFractionalCounts(part)
-                        ? ofCounts(part.getNegativeCountCount(), part::getNegativeCount)
-                        : ofDeltas(part.getNegativeDeltaCount(), part::getNegativeDelta));
+                histogram.getSchema(),
+                histogram.getNegativeSpanList(),
+                HistogramSum.hasFractionalCounts(histogram)
+                        ? copyCounts(histogram.getNegativeCountCount(), histogram::getNegativeCount)
+                        : deltasToCounts(histogram.getNegativeDeltaCount(), histogram::getNegativeDelta));
     }
 
-    void addPositive(Histogram part) throws NotAddableException {
+    void addPositiveBuckets(Histogram histogram) throws NotAddableException {
         add(
-                part.getSchema(),
-                part.getPositiveSpanList(),
-                HistogramSum.hasFractionalCounts(part)
-                        ? ofCounts(part.getPositiveCountCount(), part::getPositiveCount)
-                        : ofDeltas(part.getPositiveDeltaCount(), part::getPositiveDelta));
+                histogram.getSchema(),
+                histogram.getPositiveSpanList(),
+                HistogramSum.hasFractionalCounts(histogram)
+                        ? copyCounts(histogram.getPositiveCountCount(), histogram::getPositiveCount)
+                        : deltasToCounts(histogram.getPositiveDeltaCount(), histogram::getPositiveDelta));
     }
 
-    private static double[] ofDeltas(int size, IntToLongFunction deltas) {
+    private static double[] deltasToCounts(int size, IntToLongFunction deltas) {
         double[] counts = new double[size];
         long count = 0;
         for (int i = 0; i < size; i++) {
@@ -83,9 +83,9 @@ final class NativeBucketSum {
         return counts;
     }
 
-    private static double[] ofCounts(int size, IntToDoubleFunction each) {
+    private static double[] copyCounts(int size, IntToDoubleFunction countAt) {
         double[] counts = new double[size];
-        Arrays.setAll(counts, each);
+        Arrays.setAll(counts, countAt);
         return counts;
     }
 
@@ -93,35 +93,35 @@ final class NativeBucketSum {
      * Adds buckets whose schema is at least this sum's schema. Lowering the schema by one merges buckets 2i-1 and 2i
      * into bucket i.
      */
-    void add(int theirSchema, List<BucketSpan> spans, double[] more) throws NotAddableException {
+    void add(int sourceSchema, List<BucketSpan> spans, double[] addedCounts) throws NotAddableException {
         int[] oldIndexes = indexes;
         double[] oldCounts = counts;
         int oldSize = size;
-        indexes = new int[Math.min(oldSize + more.length, BUCKETS_MAX + 1)];
+        indexes = new int[Math.min(oldSize + addedCounts.length, BUCKETS_MAX + 1)];
         counts = new double[indexes.length];
         size = 0;
-        int old = 0;
+        int oldPosition = 0;
         int next = 0;
         long index = 0;
         for (BucketSpan span : spans) {
             index += span.getOffset();
-            for (int i = 0; i < span.getLength() && next < more.length; i++, index++, next++) {
+            for (int i = 0; i < span.getLength() && next < addedCounts.length; i++, index++, next++) {
                 if (Math.abs(index) > INDEX_MAX) {
                     throw new NotAddableException("native bucket " + index + " is out of range");
                 }
-                int own = (((int) index - 1) >> (theirSchema - schema)) + 1;
-                for (; old < oldSize && oldIndexes[old] <= own; old++) {
-                    append(oldIndexes[old], oldCounts[old]);
+                int targetIndex = (((int) index - 1) >> (sourceSchema - schema)) + 1;
+                for (; oldPosition < oldSize && oldIndexes[oldPosition] <= targetIndex; oldPosition++) {
+                    appendBucket(oldIndexes[oldPosition], oldCounts[oldPosition]);
                 }
-                addLast(own, more[next]);
-                if (size + oldSize - old > BUCKETS_MAX) {
+                addToLastBucket(targetIndex, addedCounts[next]);
+                if (size + oldSize - oldPosition > BUCKETS_MAX) {
                     throw new NotAddableException(
                             "it would have more than " + BUCKETS_MAX + " native buckets; use a lower resolution");
                 }
             }
         }
-        for (; old < oldSize; old++) {
-            append(oldIndexes[old], oldCounts[old]);
+        for (; oldPosition < oldSize; oldPosition++) {
+            appendBucket(oldIndexes[oldPosition], oldCounts[oldPosition]);
         }
     }
 
@@ -129,32 +129,32 @@ final class NativeBucketSum {
      * Subtracts buckets of the same resolution, which may leave empty buckets. Returns false if a count would become
      * negative.
      */
-    boolean subtract(NativeBucketSum less) {
-        for (int i = 0; i < less.size; i++) {
-            int own = Arrays.binarySearch(indexes, 0, size, less.indexes[i]);
-            if (own < 0 || counts[own] < less.counts[i]) {
+    boolean subtract(NativeBucketSum other) {
+        for (int i = 0; i < other.size; i++) {
+            int position = Arrays.binarySearch(indexes, 0, size, other.indexes[i]);
+            if (position < 0 || counts[position] < other.counts[i]) {
                 return false;
             }
-            counts[own] -= less.counts[i];
+            counts[position] -= other.counts[i];
         }
         return true;
     }
 
-    private void addLast(int index, double count) throws NotAddableException {
+    private void addToLastBucket(int index, double count) throws NotAddableException {
         if (count != 0) {
             if (size == 0 || indexes[size - 1] != index) {
-                append(index, 0);
+                appendBucket(index, 0);
             }
             counts[size - 1] = CheckedArithmetic.addCounts(counts[size - 1], count);
         }
     }
 
-    private void append(int index, double count) {
+    private void appendBucket(int index, double count) {
         indexes[size] = index;
         counts[size++] = count;
     }
 
-    List<BucketSpan> spans() {
+    List<BucketSpan> toSpans() {
         List<BucketSpan> spans = new ArrayList<>();
         int end = 0;
         int next = 0;
@@ -183,10 +183,10 @@ final class NativeBucketSum {
     }
 
     void forEachDelta(LongConsumer action) {
-        long before = 0;
+        long previousCount = 0;
         for (int i = 0; i < size; i++) {
-            action.accept((long) counts[i] - before);
-            before = (long) counts[i];
+            action.accept((long) counts[i] - previousCount);
+            previousCount = (long) counts[i];
         }
     }
 }

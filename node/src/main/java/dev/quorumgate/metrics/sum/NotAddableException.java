@@ -20,13 +20,13 @@ public final class NotAddableException extends Exception {
     }
 
     /** Returns the error message prefix that names a metric or series. */
-    static String subject(String metric) {
-        return "cannot add up " + Utf16.cut(metric, SHOWN_MAX) + ": ";
+    static String messagePrefix(String metric) {
+        return "cannot add up " + Utf16.truncate(metric, SHOWN_MAX) + ": ";
     }
 
     /** Returns a new exception whose message also names the affected metric or series. */
-    public NotAddableException about(String metric) {
-        return new NotAddableException(subject(metric) + getMessage());
+    public NotAddableException withMetricName(String metric) {
+        return new NotAddableException(messagePrefix(metric) + getMessage());
     }
 
     public boolean isTooLarge() {

@@ -25,24 +25,24 @@ final class Rebucketing {
     private Rebucketing() {}
 
     /** Returns the histogram with a classic bucket added for each of the given bounds that it lacks. */
-    static Histogram withBounds(Histogram histogram, SortedSet<Double> bounds) throws NotAddableException {
-        Set<Double> own = new HashSet<>(HistogramSum.bounds(histogram));
-        Histogram.Builder wider = histogram.toBuilder();
+    static Histogram addMissingBuckets(Histogram histogram, SortedSet<Double> bounds) throws NotAddableException {
+        Set<Double> existingBounds = new HashSet<>(HistogramSum.classicBounds(histogram));
+        Histogram.Builder extended = histogram.toBuilder();
         NavigableMap<Double, Double> observations =
-                own.isEmpty() && HistogramSum.isNative(histogram) ? ofNative(histogram) : ofClassic(histogram);
-        double below = 0;
+                existingBounds.isEmpty() && HistogramSum.isNative(histogram) ? nativeCountsByBound(histogram) : classicCountsByBound(histogram);
+        double cumulative = 0;
         for (double bound : bounds) {
             while (!observations.isEmpty() && observations.firstKey() <= bound) {
-                below += Objects.requireNonNull(observations.pollFirstEntry()).getValue();
+                cumulative += Objects.requireNonNull(observations.pollFirstEntry()).getValue();
             }
-            if (!own.contains(bound)) {
-                wider.addBucket(bucket(bound, below));
+            if (!existingBounds.contains(bound)) {
+                extended.addBucket(newBucket(bound, cumulative));
             }
         }
-        return wider.build();
+        return extended.build();
     }
 
-    static Bucket bucket(double bound, double count) {
+    static Bucket newBucket(double bound, double count) {
         Bucket.Builder bucket = Bucket.newBuilder().setUpperBound(bound);
         return (count == Math.rint(count)
                         ? bucket.setCumulativeCount((long) count)
@@ -51,7 +51,7 @@ final class Rebucketing {
     }
 
     /** Returns the histogram with native buckets that can be added to the native buckets of {@code other}. */
-    static Histogram withNativeBucketsLike(Histogram histogram, Histogram other) throws NotAddableException {
+    static Histogram alignNativeBuckets(Histogram histogram, Histogram other) throws NotAddableException {
         boolean isNative = HistogramSum.isNative(histogram);
         if (isNative && histogram.getZeroThreshold() == other.getZeroThreshold()) {
             return histogram;
@@ -59,18 +59,18 @@ final class Rebucketing {
         int schema = isNative ? histogram.getSchema() : other.getSchema();
         SortedMap<Integer, Double> negative = new TreeMap<>();
         SortedMap<Integer, Double> positive = new TreeMap<>();
-        double zeros = 0;
+        double zeroCount = 0;
         double previous = 0;
-        for (Map.Entry<Double, Double> each : (isNative ? ofNative(histogram) : ofClassic(histogram)).entrySet()) {
+        for (Map.Entry<Double, Double> entry : (isNative ? nativeCountsByBound(histogram) : classicCountsByBound(histogram)).entrySet()) {
             // As in Prometheus, an observation above all finite bounds is placed at the highest bound.
-            double value = Double.isFinite(each.getKey()) ? each.getKey() : previous;
+            double value = Double.isFinite(entry.getKey()) ? entry.getKey() : previous;
             previous = value;
             if (Math.abs(value) <= other.getZeroThreshold() || value == 0) {
-                zeros += each.getValue();
+                zeroCount += entry.getValue();
             } else {
-                double exact = Math.scalb(StrictMath.log(Math.abs(value)) / LN_2, schema);
+                double exactIndex = Math.scalb(StrictMath.log(Math.abs(value)) / LN_2, schema);
                 (value < 0 ? negative : positive)
-                        .merge((int) Math.ceil(exact - Math.copySign(ROUNDING, value)), each.getValue(), Double::sum);
+                        .merge((int) Math.ceil(exactIndex - Math.copySign(ROUNDING, value)), entry.getValue(), Double::sum);
             }
         }
         Histogram.Builder result = histogram.toBuilder()
@@ -84,40 +84,40 @@ final class Rebucketing {
                 .clearPositiveSpan()
                 .clearPositiveDelta()
                 .clearPositiveCount();
-        HistogramSum.writeNative(
+        HistogramSum.writeNativeBuckets(
                 result,
                 NativeBucketSum.of(schema, negative),
-                zeros,
+                zeroCount,
                 NativeBucketSum.of(schema, positive),
                 HistogramSum.hasFractionalCounts(histogram));
         return result.build();
     }
 
     /** Returns the non-cumulative count of each classic bucket, keyed by upper bound. */
-    private static NavigableMap<Double, Double> ofClassic(Histogram histogram) {
-        double count = HistogramSum.count(histogram);
+    private static NavigableMap<Double, Double> classicCountsByBound(Histogram histogram) {
+        double count = HistogramSum.sampleCount(histogram);
         NavigableMap<Double, Double> observations = new TreeMap<>();
         histogram
                 .getBucketList()
-                .forEach(bucket -> observations.put(HistogramSum.bound(bucket), HistogramSum.count(bucket)));
+                .forEach(bucket -> observations.put(HistogramSum.normalizedBound(bucket), HistogramSum.cumulativeCount(bucket)));
         observations.put(Double.POSITIVE_INFINITY, count);
         if (observations.size() == 1) {
             return new TreeMap<>(Map.of(count == 0 ? 0 : histogram.getSampleSum() / count, count));
         }
-        double below = 0;
+        double cumulative = 0;
         for (Map.Entry<Double, Double> bucket : observations.entrySet()) {
-            below = bucket.setValue(bucket.getValue() - below);
+            cumulative = bucket.setValue(bucket.getValue() - cumulative);
         }
         return observations;
     }
 
-    private static NavigableMap<Double, Double> ofNative(Histogram histogram) throws NotAddableException {
+    private static NavigableMap<Double, Double> nativeCountsByBound(Histogram histogram) throws NotAddableException {
         int schema = histogram.getSchema();
         NavigableMap<Double, Double> observations = new TreeMap<>(
-                Map.of(0.0, CheckedArithmetic.count(histogram.getZeroCountFloat(), histogram.getZeroCount())));
-        NativeBucketSum.ofNegative(histogram, schema)
+                Map.of(0.0, CheckedArithmetic.selectCount(histogram.getZeroCountFloat(), histogram.getZeroCount())));
+        NativeBucketSum.ofNegativeBuckets(histogram, schema)
                 .forEach((index, count) -> observations.merge(-upperBound(index - 1, schema), count, Double::sum));
-        NativeBucketSum.ofPositive(histogram, schema)
+        NativeBucketSum.ofPositiveBuckets(histogram, schema)
                 .forEach((index, count) -> observations.merge(upperBound(index, schema), count, Double::sum));
         return observations;
     }

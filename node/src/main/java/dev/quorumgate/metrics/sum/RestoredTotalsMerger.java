@@ -26,86 +26,86 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
      *     counts only if an import has restored it
      * @param isPushedSince true if the current family was pushed later than the saved family
      */
-    public record Age(long savedAtNanos, boolean wasDeleted, boolean isPushedSince) {
-        private boolean hasBegunAgain(Metric before, Metric since, boolean isAddedGauge) {
-            long created = createdNanos(since);
+    public record SaveContext(long savedAtNanos, boolean wasDeleted, boolean isPushedSince) {
+        private boolean isRecreated(Metric savedValue, Metric currentValue, boolean isSummedGauge) {
+            long created = createdNanos(currentValue);
             if (!wasDeleted) {
-                return created > Math.max(savedAtNanos, createdNanos(before));
+                return created > Math.max(savedAtNanos, createdNanos(savedValue));
             }
-            return created == 0 ? isAddedGauge : created != createdNanos(before) || created >= savedAtNanos;
+            return created == 0 ? isSummedGauge : created != createdNanos(savedValue) || created >= savedAtNanos;
         }
     }
 
     /**
      * Merges a saved family into the current family of the same type.
      *
-     * @param present the current family, restricted to the series that {@code saved} also has
+     * @param current the current family, restricted to the series that {@code saved} also has
      */
-    public static RestoredTotalsMerger combine(MetricFamily saved, MetricFamily present, GaugeMode mode, Age age)
+    public static RestoredTotalsMerger merge(MetricFamily saved, MetricFamily current, GaugeMode mode, SaveContext context)
             throws NotAddableException {
-        boolean isPushedSince = age.isPushedSince;
-        boolean isAddedGauge = mode.isSum() && !GaugeMode.isIgnoredFor(saved.type());
+        boolean isPushedSince = context.isPushedSince;
+        boolean isSummedGauge = mode.isSum() && !GaugeMode.isIgnoredFor(saved.type());
         SeriesSum sum = new SeriesSum(
                 saved.type(),
                 mode,
                 Increment.Origin.PUSH,
-                age.savedAtNanos,
+                context.savedAtNanos,
                 Optional.of(new BucketMergePolicy(false, kind -> {}, steps -> {})));
-        boolean isExtreme = saved.type().isPlain()
+        boolean isMinOrMax = saved.type().isScalar()
                 && !GaugeMode.isIgnoredFor(saved.type())
                 && (mode == GaugeMode.MAX || mode == GaugeMode.MIN);
         MetricFamily.Builder changed = new MetricFamily.Builder();
         boolean hasStored = false;
         boolean hasAdded = false;
         boolean hasKept = false;
-        MetricCursor now = present.cursor();
-        boolean hasNow = now.nextMetric();
-        for (MetricCursor old = saved.cursor(); old.nextMetric(); ) {
-            if (!hasNow || !now.hasLabelsOf(old)) {
-                changed.add(old);
+        MetricCursor currentCursor = current.cursor();
+        boolean hasCurrent = currentCursor.nextMetric();
+        for (MetricCursor savedCursor = saved.cursor(); savedCursor.nextMetric(); ) {
+            if (!hasCurrent || !currentCursor.hasSameLabels(savedCursor)) {
+                changed.add(savedCursor);
                 hasStored = true;
                 continue;
             }
-            Metric before = CheckedArithmetic.value(old);
-            Metric since = CheckedArithmetic.value(now);
-            hasNow = now.nextMetric();
-            boolean hasBegunAgain = age.hasBegunAgain(before, since, isAddedGauge);
+            Metric savedValue = CheckedArithmetic.decodeValue(savedCursor);
+            Metric currentValue = CheckedArithmetic.decodeValue(currentCursor);
+            hasCurrent = currentCursor.nextMetric();
+            boolean isRecreated = context.isRecreated(savedValue, currentValue, isSummedGauge);
             // A total can grow without a later push time, for example through an import or while the log's time stands
             // still.
             boolean isOutdated =
-                    !isPushedSince && createdNanos(since) == createdNanos(before) && count(since) <= count(before);
-            Metric next = isOutdated ? before : since;
-            if (hasBegunAgain || isExtreme) {
+                    !isPushedSince && createdNanos(currentValue) == createdNanos(savedValue) && cumulativeCount(currentValue) <= cumulativeCount(savedValue);
+            Metric merged = isOutdated ? savedValue : currentValue;
+            if (isRecreated || isMinOrMax) {
                 try {
                     // Deletions can be undone in any order, and the sum keeps the creation time of its first operand.
-                    next = hasBegunAgain && createdNanos(since) < createdNanos(before)
-                            ? sum.add(Optional.of(since), before)
-                            : sum.add(Optional.of(before), since);
+                    merged = isRecreated && createdNanos(currentValue) < createdNanos(savedValue)
+                            ? sum.add(Optional.of(currentValue), savedValue)
+                            : sum.add(Optional.of(savedValue), currentValue);
                 } catch (NotAddableException e) {
-                    throw e.about(saved.name() + Label.format(old.labels()));
+                    throw e.withMetricName(saved.name() + Label.format(savedCursor.labels()));
                 }
             }
-            if (next.equals(since)) {
-                hasKept |= isPushedSince || !since.equals(before);
+            if (merged.equals(currentValue)) {
+                hasKept |= isPushedSince || !currentValue.equals(savedValue);
             } else {
-                changed.add(old, next.toByteArray());
-                hasAdded |= hasBegunAgain;
-                hasStored |= !hasBegunAgain;
+                changed.add(savedCursor, merged.toByteArray());
+                hasAdded |= isRecreated;
+                hasStored |= !isRecreated;
             }
         }
-        return new RestoredTotalsMerger(changed.build(present.metadata()), hasStored, hasAdded, hasKept);
+        return new RestoredTotalsMerger(changed.build(current.metadata()), hasStored, hasAdded, hasKept);
     }
 
     /** Returns whether a family's first series has a creation time. Totals have one, and last-value metrics do not. */
     public static boolean hasCreationTime(MetricFamily family) throws NotAddableException {
         MetricCursor first = family.cursor();
-        return first.nextMetric() && createdNanos(CheckedArithmetic.value(first)) != 0;
+        return first.nextMetric() && createdNanos(CheckedArithmetic.decodeValue(first)) != 0;
     }
 
     /** Returns the value of a counter, or the number of observations; 0 for a gauge. */
-    private static double count(Metric metric) {
+    private static double cumulativeCount(Metric metric) {
         if (metric.hasHistogram()) {
-            return CheckedArithmetic.count(
+            return CheckedArithmetic.selectCount(
                     metric.getHistogram().getSampleCountFloat(),
                     metric.getHistogram().getSampleCount());
         }

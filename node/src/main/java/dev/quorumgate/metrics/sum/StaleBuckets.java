@@ -12,46 +12,46 @@ import java.util.TreeMap;
  * The buckets of a histogram total that its latest push lacked. They are stored in a protobuf field of the histogram
  * that Prometheus ignores, so they always move with their series. Times are Unix nanoseconds.
  *
- * @param nativeSince the time since which no push has needed the current native bucket layout, or 0 if the latest push
+ * @param nativeStaleSince the time since which no push has needed the current native bucket layout, or 0 if the latest push
  *     needed it
- * @param addedNanos the time of the latest addition to the total
+ * @param lastAddedNanos the time of the latest addition to the total
  * @param classic the stale classic buckets, keyed by upper bound
  */
-record StaleBuckets(long nativeSince, long addedNanos, SortedMap<Double, Classic> classic) {
+record StaleBuckets(long nativeStaleSince, long lastAddedNanos, SortedMap<Double, ClassicBucket> classic) {
     private static final int FIELD = 9091;
     private static final int HEAD_BYTES = 2 * Long.BYTES;
     private static final int BUCKET_BYTES = Long.BYTES + 2 * Double.BYTES;
 
     /** A stale classic bucket. Its cumulative count keeps growing even while the bucket is hidden from scrapes. */
-    record Classic(long since, double count) {}
+    record ClassicBucket(long staleSince, double count) {}
 
-    static StaleBuckets of(Histogram total) {
-        SortedMap<Double, Classic> classic = new TreeMap<>();
+    static StaleBuckets readFrom(Histogram total) {
+        SortedMap<Double, ClassicBucket> classic = new TreeMap<>();
         List<ByteString> field = total.getUnknownFields().getField(FIELD).getLengthDelimitedList();
         if (field.isEmpty() || field.get(0).size() < HEAD_BYTES) {
             return new StaleBuckets(0, 0, classic);
         }
         ByteBuffer bytes = field.get(0).asReadOnlyByteBuffer();
-        StaleBuckets unsent = new StaleBuckets(bytes.getLong(), bytes.getLong(), classic);
+        StaleBuckets stale = new StaleBuckets(bytes.getLong(), bytes.getLong(), classic);
         while (bytes.remaining() >= BUCKET_BYTES) {
-            classic.put(bytes.getDouble(), new Classic(bytes.getLong(), bytes.getDouble()));
+            classic.put(bytes.getDouble(), new ClassicBucket(bytes.getLong(), bytes.getDouble()));
         }
-        return unsent;
+        return stale;
     }
 
-    static boolean areIn(Histogram total) {
+    static boolean isPresentIn(Histogram total) {
         return total.getUnknownFields().hasField(FIELD);
     }
 
     void writeTo(Histogram.Builder total) {
-        if (nativeSince == 0 && classic.isEmpty()) {
+        if (nativeStaleSince == 0 && classic.isEmpty()) {
             return;
         }
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + BUCKET_BYTES * classic.size())
-                .putLong(nativeSince)
-                .putLong(addedNanos);
+                .putLong(nativeStaleSince)
+                .putLong(lastAddedNanos);
         classic.forEach(
-                (bound, bucket) -> bytes.putDouble(bound).putLong(bucket.since).putDouble(bucket.count));
+                (bound, bucket) -> bytes.putDouble(bound).putLong(bucket.staleSince).putDouble(bucket.count));
         total.setUnknownFields(UnknownFieldSet.newBuilder()
                 .addField(
                         FIELD,

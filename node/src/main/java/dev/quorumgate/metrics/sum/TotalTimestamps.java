@@ -13,33 +13,33 @@ public final class TotalTimestamps {
     private TotalTimestamps() {}
 
     /** Returns a copy of a total with a function applied to each timestamp, in Unix nanoseconds. */
-    public static Metric.Builder mapped(Metric total, LongUnaryOperator map) {
-        Metric.Builder next = total.toBuilder();
+    public static Metric.Builder mapTimestamps(Metric total, LongUnaryOperator mapper) {
+        Metric.Builder updated = total.toBuilder();
         if (total.getCounter().hasCreatedTimestamp()) {
-            change(next.getCounterBuilder().getCreatedTimestampBuilder(), map);
+            mapTimestamp(updated.getCounterBuilder().getCreatedTimestampBuilder(), mapper);
         }
         if (total.getSummary().hasCreatedTimestamp()) {
-            change(next.getSummaryBuilder().getCreatedTimestampBuilder(), map);
+            mapTimestamp(updated.getSummaryBuilder().getCreatedTimestampBuilder(), mapper);
         }
         if (total.getHistogram().hasCreatedTimestamp()) {
-            change(next.getHistogramBuilder().getCreatedTimestampBuilder(), map);
+            mapTimestamp(updated.getHistogramBuilder().getCreatedTimestampBuilder(), mapper);
         }
-        if (StaleBuckets.areIn(total.getHistogram())) {
-            StaleBuckets old = StaleBuckets.of(total.getHistogram());
-            old.classic()
+        if (StaleBuckets.isPresentIn(total.getHistogram())) {
+            StaleBuckets stale = StaleBuckets.readFrom(total.getHistogram());
+            stale.classic()
                     .replaceAll((bound, bucket) ->
-                            new StaleBuckets.Classic(map.applyAsLong(bucket.since()), bucket.count()));
-            new StaleBuckets(map.applyAsLong(old.nativeSince()), map.applyAsLong(old.addedNanos()), old.classic())
-                    .writeTo(next.getHistogramBuilder());
+                            new StaleBuckets.ClassicBucket(mapper.applyAsLong(bucket.staleSince()), bucket.count()));
+            new StaleBuckets(mapper.applyAsLong(stale.nativeStaleSince()), mapper.applyAsLong(stale.lastAddedNanos()), stale.classic())
+                    .writeTo(updated.getHistogramBuilder());
         }
-        return next;
+        return updated;
     }
 
-    private static void change(Timestamp.Builder time, LongUnaryOperator map) {
+    private static void mapTimestamp(Timestamp.Builder time, LongUnaryOperator mapper) {
         long nanos = TimeUnit.SECONDS.toNanos(time.getSeconds()) + time.getNanos();
-        if (map.applyAsLong(nanos) != nanos) {
-            Instant next = Instant.EPOCH.plusNanos(map.applyAsLong(nanos));
-            time.setSeconds(next.getEpochSecond()).setNanos(next.getNano());
+        if (mapper.applyAsLong(nanos) != nanos) {
+            Instant updated = Instant.EPOCH.plusNanos(mapper.applyAsLong(nanos));
+            time.setSeconds(updated.getEpochSecond()).setNanos(updated.getNano());
         }
     }
 }

@@ -44,7 +44,7 @@ final class UntypedDistribution {
      * Finds the untyped families whose names end with {@code _bucket}, {@code _sum} or {@code _count}, and groups them
      * by base name.
      */
-    static Collection<UntypedDistribution> in(List<MetricFamily> pushed) {
+    static Collection<UntypedDistribution> findAll(List<MetricFamily> pushed) {
         Map<String, UntypedDistribution> byName = new TreeMap<>();
         for (MetricFamily family : pushed) {
             String name = family.name();
@@ -71,7 +71,7 @@ final class UntypedDistribution {
      * Returns whether the families look like a histogram or summary. A lone family such as {@code file_count} does not,
      * because it is just as likely a gauge.
      */
-    boolean areDistribution() {
+    boolean isHistogramOrSummary() {
         MetricFamily buckets = bySuffix.get(BUCKET);
         if (buckets == null) {
             return bySuffix.size() > 1;
@@ -82,10 +82,10 @@ final class UntypedDistribution {
     }
 
     /** Returns whether the combined histogram or summary would collide with a stored family. */
-    boolean collideWith(Function<String, Optional<MetricType>> types) {
-        return types.apply(name).filter(other -> other != type()).isPresent()
+    boolean collidesWithStored(Function<String, Optional<MetricType>> storedTypes) {
+        return storedTypes.apply(name).filter(other -> other != type()).isPresent()
                 || SUFFIXES.stream()
-                        .anyMatch(suffix -> types.apply(name + suffix).isPresent());
+                        .anyMatch(suffix -> storedTypes.apply(name + suffix).isPresent());
     }
 
     private MetricType type() {
@@ -93,32 +93,32 @@ final class UntypedDistribution {
     }
 
     /** Combines the families into the histogram or summary that a TYPE line would have produced. */
-    MetricFamily joined() throws NotAddableException {
+    MetricFamily toTypedFamily() throws NotAddableException {
         Map<PushedMetric, Histogram.Builder> series = new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
-        for (Map.Entry<String, MetricFamily> part : bySuffix.entrySet()) {
-            for (MetricCursor metric = part.getValue().cursor(); metric.nextMetric(); ) {
+        for (Map.Entry<String, MetricFamily> component : bySuffix.entrySet()) {
+            for (MetricCursor metric = component.getValue().cursor(); metric.nextMetric(); ) {
                 List<Label> labels = metric.labels();
-                List<Label> others = labels.stream()
+                List<Label> seriesLabels = labels.stream()
                         .filter(label -> !label.name().equals(BOUND))
                         .toList();
                 Histogram.Builder values = series.computeIfAbsent(
-                        new PushedMetric(others, new byte[0], Optional.empty(), true), any -> Histogram.newBuilder());
+                        new PushedMetric(seriesLabels, new byte[0], Optional.empty(), true), any -> Histogram.newBuilder());
                 try {
-                    set(values, part.getKey(), labels, CheckedArithmetic.number(metric));
+                    addSample(values, component.getKey(), labels, CheckedArithmetic.decodeNumber(metric));
                 } catch (NotAddableException e) {
                     throw new NotAddableException(
-                            NotAddableException.subject(part.getValue().name() + Label.format(labels)) + e.getMessage()
-                                    + "; declare it as a gauge if it is no part of a " + type().word());
+                            NotAddableException.messagePrefix(component.getValue().name() + Label.format(labels)) + e.getMessage()
+                                    + "; declare it as a gauge if it is no part of a " + type().lowerCaseName());
                 }
             }
         }
-        MetricFamily.Builder joined = new MetricFamily.Builder();
+        MetricFamily.Builder combined = new MetricFamily.Builder();
         series.forEach(
-                (metric, values) -> joined.add(metric.labels(), message(values).toByteArray()));
-        return joined.build(FamilyMetadata.of(name, type()));
+                (metric, values) -> combined.add(metric.labels(), toMetric(values).toByteArray()));
+        return combined.build(FamilyMetadata.of(name, type()));
     }
 
-    private void set(Histogram.Builder values, String suffix, List<Label> labels, double value)
+    private void addSample(Histogram.Builder values, String suffix, List<Label> labels, double value)
             throws NotAddableException {
         Optional<String> bound = labels.stream()
                 .filter(label -> label.name().equals(BOUND))
@@ -136,11 +136,11 @@ final class UntypedDistribution {
             values.setSampleCount((long) value);
         } else {
             values.addBucket(
-                    Bucket.newBuilder().setUpperBound(bound(bound.get())).setCumulativeCount((long) value));
+                    Bucket.newBuilder().setUpperBound(parseBound(bound.get())).setCumulativeCount((long) value));
         }
     }
 
-    private static double bound(String text) throws NotAddableException {
+    private static double parseBound(String text) throws NotAddableException {
         if (INFINITY.matcher(text).matches()) {
             return Double.POSITIVE_INFINITY;
         }
@@ -150,7 +150,7 @@ final class UntypedDistribution {
         return Double.parseDouble(text);
     }
 
-    private Metric message(Histogram.Builder values) {
+    private Metric toMetric(Histogram.Builder values) {
         if (type() == MetricType.HISTOGRAM) {
             return Metric.newBuilder().setHistogram(values).build();
         }

@@ -60,36 +60,36 @@ public enum Escaping {
         }
     };
 
-    private final String word;
+    private final String headerValue;
 
-    Escaping(String word) {
-        this.word = word;
+    Escaping(String headerValue) {
+        this.headerValue = headerValue;
     }
 
     /**
      * Returns the scheme for the {@code escaping} parameter of an {@code Accept} header, or empty if the value is
      * unknown.
      */
-    static Optional<Escaping> of(String word) {
-        for (Escaping each : values()) {
-            if (each.word.equals(word)) {
-                return Optional.of(each);
+    static Optional<Escaping> of(String headerValue) {
+        for (Escaping scheme : values()) {
+            if (scheme.headerValue.equals(headerValue)) {
+                return Optional.of(scheme);
             }
         }
         return Optional.empty();
     }
 
     /** Returns the scheme's name in {@code Accept} and {@code Content-Type} headers. */
-    public String word() {
-        return word;
+    public String headerValue() {
+        return headerValue;
     }
 
-    public String metricName(String name) {
-        return NameRules.LEGACY.allowsMetric(name) ? name : escape(name, true);
+    public String escapeMetricName(String name) {
+        return NameRules.LEGACY.isValidMetricName(name) ? name : escape(name, true);
     }
 
-    public String labelName(String name) {
-        return NameRules.LEGACY.allowsLabel(name) ? name : escape(name, false);
+    public String escapeLabelName(String name) {
+        return NameRules.LEGACY.isValidLabelName(name) ? name : escape(name, false);
     }
 
     String escape(String name, boolean colonAllowed) {
@@ -98,8 +98,8 @@ public enum Escaping {
             int character = name.codePointAt(i);
             // The position excludes the prefix, so a leading digit is always escaped.
             boolean legacy = i == 0
-                    ? NameRules.isStart(character, colonAllowed)
-                    : NameRules.isContinuation(character, colonAllowed);
+                    ? NameRules.isLegacyNameStart(character, colonAllowed)
+                    : NameRules.isLegacyNamePart(character, colonAllowed);
             append(escaped, character, legacy);
         }
         return escaped.toString();

@@ -27,11 +27,11 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
     public enum Encoding {
         TEXT("text/plain; version=0.0.4; charset=utf-8"),
         OPENMETRICS("application/openmetrics-text; version=1.0.0; charset=utf-8"),
-        PROTOBUF(protobuf("delimited")),
+        PROTOBUF(protobufContentType("delimited")),
         /** Human-readable protobuf, with one line per field. */
-        PROTOBUF_TEXT(protobuf("text")),
+        PROTOBUF_TEXT(protobufContentType("text")),
         /** Human-readable protobuf, with one line per family. */
-        PROTOBUF_COMPACT_TEXT(protobuf("compact-text"));
+        PROTOBUF_COMPACT_TEXT(protobufContentType("compact-text"));
 
         private final String contentType;
 
@@ -39,7 +39,7 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
             this.contentType = contentType;
         }
 
-        private static String protobuf(String encoding) {
+        private static String protobufContentType(String encoding) {
             return "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=" + encoding;
         }
     }
@@ -50,25 +50,25 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
      * @param accept the first {@code Accept} header line, or an empty string if there is none
      */
     public static ExpositionFormat negotiate(String accept) {
-        List<Clause> clauses = new ArrayList<>();
+        List<AcceptClause> clauses = new ArrayList<>();
         for (String text : accept.split(",", -1)) {
-            clauses.add(Clause.parse(text));
+            clauses.add(AcceptClause.parse(text));
         }
         // The sort is stable, so clauses of equal quality keep their order.
         clauses.sort(
-                Comparator.comparingDouble((Clause clause) -> clause.quality).reversed());
+                Comparator.comparingDouble((AcceptClause clause) -> clause.quality).reversed());
         // Prometheus 2, which sends no escaping parameter, gets the text format. It would store le="1.0" from
         // OpenMetrics, but le="1" from the Pushgateway's text. Prometheus 3 stores le="1.0" for both.
-        boolean takesText = clauses.stream().anyMatch(Clause::takesText);
+        boolean acceptsText = clauses.stream().anyMatch(AcceptClause::acceptsText);
         // As in the Pushgateway, a clause without an escaping parameter inherits it from the previous clause.
         Escaping escaping = Escaping.UNDERSCORES;
-        for (Clause clause : clauses) {
+        for (AcceptClause clause : clauses) {
             if (clause.quality > 0) {
                 escaping = clause.escaping().orElse(escaping);
                 Optional<Encoding> encoding = clause.encoding();
-                boolean hasTextAlternative = takesText && encoding.equals(Optional.of(Encoding.OPENMETRICS));
-                boolean isOfPrometheus2 = hasTextAlternative && !clause.parameters.containsKey("escaping");
-                if (encoding.isPresent() && !isOfPrometheus2) {
+                boolean hasTextAlternative = acceptsText && encoding.equals(Optional.of(Encoding.OPENMETRICS));
+                boolean isPrometheus2 = hasTextAlternative && !clause.parameters.containsKey("escaping");
+                if (encoding.isPresent() && !isPrometheus2) {
                     return new ExpositionFormat(encoding.get(), escaping, hasTextAlternative);
                 }
             }
@@ -78,7 +78,7 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
 
     /** Returns the {@code Content-Type} of the scrape response. */
     public String contentType() {
-        return encoding.contentType + "; escaping=" + escaping.word();
+        return encoding.contentType + "; escaping=" + escaping.headerValue();
     }
 
     /** Returns the text format with the same escaping scheme. */
@@ -86,8 +86,8 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
         return new ExpositionFormat(Encoding.TEXT, escaping);
     }
 
-    private record Clause(String type, Map<String, String> parameters, double quality) {
-        static Clause parse(String text) {
+    private record AcceptClause(String type, Map<String, String> parameters, double quality) {
+        static AcceptClause parse(String text) {
             String[] parts = text.split(";", -1);
             Map<String, String> parameters = new TreeMap<>();
             for (int i = 1; i < parts.length; i++) {
@@ -95,11 +95,11 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
                 if (equals > 0) {
                     parameters.put(
                             parts[i].substring(0, equals).strip().toLowerCase(Locale.ROOT),
-                            unquoted(parts[i].substring(equals + 1).strip()));
+                            unquote(parts[i].substring(equals + 1).strip()));
                 }
             }
-            return new Clause(
-                    parts[0].strip().toLowerCase(Locale.ROOT), parameters, quality(parameters.getOrDefault("q", "1")));
+            return new AcceptClause(
+                    parts[0].strip().toLowerCase(Locale.ROOT), parameters, parseQuality(parameters.getOrDefault("q", "1")));
         }
 
         Optional<Encoding> encoding() {
@@ -107,12 +107,12 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
                 case "text/plain" -> Optional.of(Encoding.TEXT).filter(text -> hasVersion("0.0.4"));
                 case "application/openmetrics-text" ->
                     Optional.of(Encoding.OPENMETRICS).filter(text -> hasVersion("1.0.0"));
-                case "application/vnd.google.protobuf" -> protobuf();
+                case "application/vnd.google.protobuf" -> protobufEncoding();
                 default -> Optional.empty();
             };
         }
 
-        boolean takesText() {
+        boolean acceptsText() {
             return quality > 0 && (type.equals("text/plain") || type.equals("*/*"));
         }
 
@@ -124,7 +124,7 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
             return parameters.getOrDefault("version", version).equals(version);
         }
 
-        private Optional<Encoding> protobuf() {
+        private Optional<Encoding> protobufEncoding() {
             if (!"io.prometheus.client.MetricFamily".equals(parameters.get("proto"))) {
                 return Optional.empty();
             }
@@ -136,13 +136,13 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
             };
         }
 
-        private static String unquoted(String value) {
+        private static String unquote(String value) {
             return value.length() >= 2 && value.startsWith("\"") && value.endsWith("\"")
                     ? value.substring(1, value.length() - 1)
                     : value;
         }
 
-        private static double quality(String text) {
+        private static double parseQuality(String text) {
             try {
                 return Double.parseDouble(text);
             } catch (NumberFormatException e) {

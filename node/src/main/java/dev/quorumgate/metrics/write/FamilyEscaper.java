@@ -30,12 +30,12 @@ public final class FamilyEscaper {
     private static final long COMPARED_MAX = Runtime.getRuntime().maxMemory() / 1024;
 
     /** Supplies the series of one family from all groups. */
-    public interface Source {
+    public interface FamilySource {
         /** Visits each group's part of the family, always in the same order. */
         void forEach(Consumer<MetricFamily> action);
     }
 
-    private final Source source;
+    private final FamilySource source;
     private final Escaping escaping;
 
     /** The original label names, keyed by escaped name. */
@@ -48,14 +48,14 @@ public final class FamilyEscaper {
     private int seriesCount;
 
     /** Creates the escaper, and scans the source for series that must be omitted. */
-    public FamilyEscaper(Source source, Escaping escaping) {
+    public FamilyEscaper(FamilySource source, Escaping escaping) {
         this(source, escaping, COMPARED_MAX);
     }
 
-    FamilyEscaper(Source source, Escaping escaping, long comparedMax) {
+    FamilyEscaper(FamilySource source, Escaping escaping, long comparedMax) {
         this.source = source;
         this.escaping = escaping;
-        forEachSeries(this::survey);
+        forEachSeries(this::checkLabelCollisions);
         int rounds = mayNamesCollide ? (int) (seriesCount / comparedMax) + 1 : 0;
         for (int round = 0; round < rounds; round++) {
             dropDuplicates(round, rounds);
@@ -63,9 +63,9 @@ public final class FamilyEscaper {
     }
 
     /** Returns whether any of the cursor's remaining metrics has a non-legacy label name. */
-    public static boolean hasForeignLabels(MetricCursor metric) {
+    public static boolean hasNonLegacyLabels(MetricCursor metric) {
         while (metric.nextMetric()) {
-            if (isForeign(metric)) {
+            if (needsLabelEscaping(metric)) {
                 return true;
             }
         }
@@ -92,7 +92,7 @@ public final class FamilyEscaper {
         source.forEach(family -> {
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 if (!dropped.get(position[0]++)) {
-                    escaped.add(escaped(metric.labels()), metric.value());
+                    escaped.add(escapeLabels(metric.labels()), metric.value());
                     action.accept(escaped.build(family.metadata()));
                 }
             }
@@ -103,26 +103,26 @@ public final class FamilyEscaper {
      * Drops a series if escaping would duplicate one of its labels. Also records whether any two label names collide,
      * because only then can two series become equal.
      */
-    private void survey(List<Label> labels, int position) {
+    private void checkLabelCollisions(List<Label> labels, int position) {
         seriesCount++;
         for (int i = 0; i < labels.size() && !mayNamesCollide; i++) {
             String name = labels.get(i).name();
-            String earlier = labelNames.putIfAbsent(escaping.labelName(name), name);
+            String earlier = labelNames.putIfAbsent(escaping.escapeLabelName(name), name);
             mayNamesCollide = earlier == null ? labelNames.size() > LABEL_NAMES_MAX : !earlier.equals(name);
         }
-        if (!isLegacy(labels) && !areDistinct(sorted(escaped(labels)))) {
+        if (!hasOnlyLegacyNames(labels) && !hasDistinctNames(sortByName(escapeLabels(labels)))) {
             dropped.set(position);
         }
     }
 
     /** Drops the duplicates among the series whose hashes fall into the given round. */
     private void dropDuplicates(int round, int rounds) {
-        HashedKeys.use(taken -> {
+        HashedKeys.withExclusiveSet(seenHashes -> {
             for (boolean legacy : new boolean[] {true, false}) {
                 forEachSeries((labels, position) -> {
-                    if (isLegacy(labels) == legacy && !dropped.get(position)) {
-                        long hash = hash(sorted(escaped(labels)));
-                        if ((hash >>> Integer.SIZE) % rounds == round && !taken.add(hash) && !legacy) {
+                    if (hasOnlyLegacyNames(labels) == legacy && !dropped.get(position)) {
+                        long hash = hashLabels(sortByName(escapeLabels(labels)));
+                        if ((hash >>> Integer.SIZE) % rounds == round && !seenHashes.add(hash) && !legacy) {
                             dropped.set(position);
                         }
                     }
@@ -140,20 +140,20 @@ public final class FamilyEscaper {
         });
     }
 
-    private List<Label> escaped(List<Label> labels) {
+    private List<Label> escapeLabels(List<Label> labels) {
         List<Label> escaped = new ArrayList<>(labels.size());
         for (Label label : labels) {
-            escaped.add(new Label(escaping.labelName(label.name()), label.value()));
+            escaped.add(new Label(escaping.escapeLabelName(label.name()), label.value()));
         }
         return escaped;
     }
 
-    private static List<Label> sorted(List<Label> labels) {
+    private static List<Label> sortByName(List<Label> labels) {
         labels.sort(Label.BY_NAME);
         return labels;
     }
 
-    private static boolean areDistinct(List<Label> sorted) {
+    private static boolean hasDistinctNames(List<Label> sorted) {
         for (int i = 0; i < sorted.size(); i++) {
             String name = sorted.get(i).name();
             if (name.equals(METRIC_NAME)
@@ -164,7 +164,7 @@ public final class FamilyEscaper {
         return true;
     }
 
-    private static long hash(List<Label> labels) {
+    private static long hashLabels(List<Label> labels) {
         long hash = 0;
         for (Label label : labels) {
             hash = Hash64.mix(Hash64.mix(hash, Hash64.of(label.name())), Hash64.of(label.value()));
@@ -172,16 +172,16 @@ public final class FamilyEscaper {
         return hash;
     }
 
-    private static boolean isLegacy(List<Label> labels) {
+    private static boolean hasOnlyLegacyNames(List<Label> labels) {
         for (Label label : labels) {
-            if (!NameRules.LEGACY.allowsLabel(label.name())) {
+            if (!NameRules.LEGACY.isValidLabelName(label.name())) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean isForeign(MetricCursor metric) {
+    private static boolean needsLabelEscaping(MetricCursor metric) {
         while (metric.nextLabel()) {
             if (!SampleLineWriter.isLegacyLabel(metric.bytes(), metric.labelNameStart(), metric.labelNameEnd())) {
                 return true;

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * memory that grows with the stored data, so only one instance exists at a time.
  */
 public final class HashedKeys {
-    private static final Object TURN = new Object();
+    private static final Object LOCK = new Object();
     private static final int TABLE_BITS = 6;
 
     /**
@@ -24,38 +24,38 @@ public final class HashedKeys {
      * Runs an action with a new, empty set, after waiting until no other thread uses a set. The action holds a global
      * lock, so it must not wait for a client.
      */
-    public static void use(Consumer<HashedKeys> work) {
-        synchronized (TURN) {
-            work.accept(new HashedKeys());
+    public static void withExclusiveSet(Consumer<HashedKeys> action) {
+        synchronized (LOCK) {
+            action.accept(new HashedKeys());
         }
     }
 
     /** Adds a hash. Returns false if the set already contains it. */
     public boolean add(long hash) {
-        int table = tableOf(hash);
+        int table = tableIndex(hash);
         long[] slots = tables[table];
-        int slot = slotOf(hash, slots);
+        int slot = findSlot(hash, slots);
         if (slots[slot] != 0) {
             return false;
         }
-        slots[slot] = stored(hash);
+        slots[slot] = toNonZero(hash);
         if (++sizes[table] > slots.length / 4 * 3) {
-            tables[table] = doubled(slots);
+            tables[table] = growTable(slots);
         }
         return true;
     }
 
     public boolean contains(long hash) {
-        long[] slots = tables[tableOf(hash)];
-        return slots[slotOf(hash, slots)] != 0;
+        long[] slots = tables[tableIndex(hash)];
+        return slots[findSlot(hash, slots)] != 0;
     }
 
-    private static int tableOf(long hash) {
+    private static int tableIndex(long hash) {
         return (int) (hash >>> (Long.SIZE - TABLE_BITS));
     }
 
-    private static int slotOf(long hash, long[] slots) {
-        long wanted = stored(hash);
+    private static int findSlot(long hash, long[] slots) {
+        long wanted = toNonZero(hash);
         int slot = (int) wanted & (slots.length - 1);
         while (slots[slot] != 0 && slots[slot] != wanted) {
             slot = (slot + 1) & (slots.length - 1);
@@ -63,17 +63,17 @@ public final class HashedKeys {
         return slot;
     }
 
-    private static long stored(long hash) {
+    private static long toNonZero(long hash) {
         return hash == 0 ? 1 : hash;
     }
 
-    private static long[] doubled(long[] slots) {
-        long[] more = new long[2 * slots.length];
+    private static long[] growTable(long[] slots) {
+        long[] grown = new long[2 * slots.length];
         for (long hash : slots) {
             if (hash != 0) {
-                more[slotOf(hash, more)] = hash;
+                grown[findSlot(hash, grown)] = hash;
             }
         }
-        return more;
+        return grown;
     }
 }

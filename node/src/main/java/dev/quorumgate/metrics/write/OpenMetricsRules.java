@@ -25,26 +25,26 @@ public final class OpenMetricsRules {
     private OpenMetricsRules() {}
 
     /** Looks up the types of the families in a scrape response. */
-    public interface Types {
+    public interface TypeLookup {
         /** Returns the type of the named family, or empty if the response has no such family. */
         Optional<MetricType> of(String name);
     }
 
     /** Returns whether OpenMetrics restricts the values of a family with this name and type. */
-    public static boolean restrictValues(String name, MetricType type) {
-        return !type.isPlain() || !TextDialect.family(name, type).equals(name);
+    public static boolean restrictsValues(String name, MetricType type) {
+        return !type.isScalar() || !TextDialect.openMetricsFamilyName(name, type).equals(name);
     }
 
     /**
      * Returns whether OpenMetrics allows all values of a family when it is exposed as {@code type}, which must be
      * compatible with its stored type.
      */
-    public static boolean allowValues(MetricFamily family, MetricType type) {
-        if (!restrictValues(family.name(), type)) {
+    public static boolean hasValidValues(MetricFamily family, MetricType type) {
+        if (!restrictsValues(family.name(), type)) {
             return true;
         }
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (!allowValue(family.type(), metric)) {
+            if (!isValidValue(family.type(), metric)) {
                 return false;
             }
         }
@@ -55,11 +55,11 @@ public final class OpenMetricsRules {
      * Returns whether a counter must be exposed as {@code unknown}, because its name lacks the {@code _total} suffix.
      */
     public static boolean losesCounterType(String name, MetricType type) {
-        return type == MetricType.COUNTER && TextDialect.family(name, type).equals(name);
+        return type == MetricType.COUNTER && TextDialect.openMetricsFamilyName(name, type).equals(name);
     }
 
     /** Returns whether a family with this name and type can expose exemplars. */
-    public static boolean allowExemplars(String name, MetricType type) {
+    public static boolean supportsExemplars(String name, MetricType type) {
         return type.hasBuckets() || (type == MetricType.COUNTER && TextDialect.OPENMETRICS.hasExemplars(name));
     }
 
@@ -76,13 +76,13 @@ public final class OpenMetricsRules {
     private static boolean hasExemplar(MetricType type, MetricCursor metric) {
         if (type.hasBuckets()) {
             for (Bucket bucket : new StoredDistribution(type, metric).buckets()) {
-                if (bucket.hasExemplar() && TextDialect.isValid(bucket.getExemplar())) {
+                if (bucket.hasExemplar() && TextDialect.isValidExemplar(bucket.getExemplar())) {
                     return true;
                 }
             }
-        } else if (type == MetricType.COUNTER && !StoredMetric.isPlain(type, metric)) {
+        } else if (type == MetricType.COUNTER && !StoredMetric.isSingleDouble(type, metric)) {
             Counter counter = StoredMetric.decode(metric).getCounter();
-            return counter.hasExemplar() && TextDialect.isValid(counter.getExemplar());
+            return counter.hasExemplar() && TextDialect.isValidExemplar(counter.getExemplar());
         }
         return false;
     }
@@ -90,8 +90,8 @@ public final class OpenMetricsRules {
     /**
      * Returns whether a family may declare this unit. The unit must be a suffix of the family name, even in protobuf.
      */
-    public static boolean allowUnit(String name, MetricType type, String unit) {
-        return TextDialect.family(name, type).endsWith("_" + unit);
+    public static boolean isValidUnit(String name, MetricType type, String unit) {
+        return TextDialect.openMetricsFamilyName(name, type).endsWith("_" + unit);
     }
 
     /**
@@ -99,20 +99,20 @@ public final class OpenMetricsRules {
      *
      * @param types the types of all families in the response, including the checked family
      */
-    public static boolean allowName(String name, MetricType type, Types types) {
+    public static boolean isNameAllowed(String name, MetricType type, TypeLookup types) {
         if (type.hasSumAndCount()) {
             return types.of(name + CREATED).isEmpty();
         }
-        String family = TextDialect.family(name, type);
+        String family = TextDialect.openMetricsFamilyName(name, type);
         return family.equals(name)
                 || (types.of(family).isEmpty()
                         && types.of(family + CREATED).isEmpty()
                         && !isSumCountOrBucket(family, types)
-                        && !isCreated(family, types));
+                        && !isCreatedSampleName(family, types));
     }
 
     /** Returns whether a summary or histogram uses this name for its sum, count or bucket samples. */
-    public static boolean isSumCountOrBucket(String name, Types types) {
+    public static boolean isSumCountOrBucket(String name, TypeLookup types) {
         int underscore = name.lastIndexOf('_');
         if (underscore <= 0) {
             return false;
@@ -125,7 +125,7 @@ public final class OpenMetricsRules {
     }
 
     /** Returns whether another family uses this name for its {@code _created} samples. */
-    private static boolean isCreated(String name, Types types) {
+    private static boolean isCreatedSampleName(String name, TypeLookup types) {
         if (!name.endsWith(CREATED) || name.equals(CREATED)) {
             return false;
         }
@@ -134,38 +134,38 @@ public final class OpenMetricsRules {
                 || types.of(owner + TOTAL).equals(Optional.of(MetricType.COUNTER));
     }
 
-    private static boolean allowValue(MetricType type, MetricCursor metric) {
+    private static boolean isValidValue(MetricType type, MetricCursor metric) {
         return switch (type) {
             case COUNTER, GAUGE, UNTYPED ->
-                StoredMetric.isPlain(type, metric)
-                        ? StoredMetric.plain(metric) >= 0
-                        : StoredMetric.number(type, StoredMetric.decode(metric)) >= 0;
-            case SUMMARY -> allowSummary(new StoredDistribution(type, metric));
-            default -> allowHistogram(new StoredDistribution(type, metric));
+                StoredMetric.isSingleDouble(type, metric)
+                        ? StoredMetric.readSingleDouble(metric) >= 0
+                        : StoredMetric.scalarValue(type, StoredMetric.decode(metric)) >= 0;
+            case SUMMARY -> isValidSummary(new StoredDistribution(type, metric));
+            default -> isValidHistogram(new StoredDistribution(type, metric));
         };
     }
 
-    private static boolean allowSummary(StoredDistribution summary) {
+    private static boolean isValidSummary(StoredDistribution summary) {
         for (Quantile quantile : summary.quantiles()) {
-            double at = quantile.getQuantile();
-            if (!(at >= 0 && at <= 1) || quantile.getValue() < 0) {
+            double rank = quantile.getQuantile();
+            if (!(rank >= 0 && rank <= 1) || quantile.getValue() < 0) {
                 return false;
             }
         }
-        return summary.numbers().getSampleSum() >= 0;
+        return summary.scalarFields().getSampleSum() >= 0;
     }
 
     /**
      * Returns whether OpenMetrics allows a histogram: bounds must ascend, and cumulative counts must be integers that
      * never decrease and agree with the histogram's count.
      */
-    private static boolean allowHistogram(StoredDistribution histogram) {
-        double count = StoredMetric.count(histogram.numbers());
+    private static boolean isValidHistogram(StoredDistribution histogram) {
+        double count = StoredMetric.sampleCount(histogram.scalarFields());
         double bound = Double.NEGATIVE_INFINITY;
-        double before = 0;
+        double previousCount = 0;
         for (Bucket bucket : histogram.buckets()) {
-            double cumulative = StoredMetric.count(bucket);
-            if (!(bucket.getUpperBound() > bound) || !(cumulative >= before) || !Counts.isInteger(cumulative)) {
+            double cumulative = StoredMetric.cumulativeCount(bucket);
+            if (!(bucket.getUpperBound() > bound) || !(cumulative >= previousCount) || !Counts.isInteger(cumulative)) {
                 return false;
             }
             // OpenMetrics forbids a sum in a histogram with a negative bound.
@@ -173,9 +173,9 @@ public final class OpenMetricsRules {
                 return false;
             }
             bound = bucket.getUpperBound();
-            before = cumulative;
+            previousCount = cumulative;
         }
-        boolean fits = bound == Double.POSITIVE_INFINITY ? before == count : before <= count;
-        return fits && Counts.isInteger(count) && histogram.numbers().getSampleSum() >= 0;
+        boolean matchesCount = bound == Double.POSITIVE_INFINITY ? previousCount == count : previousCount <= count;
+        return matchesCount && Counts.isInteger(count) && histogram.scalarFields().getSampleSum() >= 0;
     }
 }

@@ -31,10 +31,10 @@ public final class ProtobufEncoder {
             Optional<String> unit,
             MetricType type,
             long metricBytes) {
-        long fieldBytes = sizeOf(name)
-                + help.map(ProtobufEncoder::sizeOf).orElse(0L)
+        long fieldBytes = stringFieldSize(name)
+                + help.map(ProtobufEncoder::stringFieldSize).orElse(0L)
                 + 2
-                + unit.map(ProtobufEncoder::sizeOf).orElse(0L);
+                + unit.map(ProtobufEncoder::stringFieldSize).orElse(0L);
         out.appendVarint(fieldBytes + metricBytes);
         appendString(out, NAME, name);
         help.ifPresent(text -> appendString(out, HELP, text));
@@ -43,12 +43,12 @@ public final class ProtobufEncoder {
     }
 
     /**
-     * Writes a family's metrics as the given type. Equivalent to writing the result of {@link MetricFamily#as}, but
+     * Writes a family's metrics as the given type. Equivalent to writing the result of {@link MetricFamily#withType}, but
      * without copying the family.
      */
     public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
         if (family.type() == type) {
-            family.parts().forEach(out::append);
+            family.chunks().forEach(out::append);
             return;
         }
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
@@ -57,18 +57,18 @@ public final class ProtobufEncoder {
     }
 
     /** Writes the cursor's current metric as {@code type}, which must be compatible with its stored type. */
-    static void appendMetric(ByteBuilder out, MetricCursor metric, MetricType stored, MetricType type) {
+    static void appendMetric(ByteBuilder out, MetricCursor metric, MetricType storedType, MetricType type) {
         byte[] bytes = metric.bytes();
-        int value = metric.valueStart();
-        out.append(bytes, metric.metricStart(), value);
-        if (stored != type && bytes[value] == stored.valueTag()) {
+        int valueOffset = metric.valueStart();
+        out.append(bytes, metric.metricStart(), valueOffset);
+        if (storedType != type && bytes[valueOffset] == storedType.valueTag()) {
             out.append(type.valueTag());
-            value++;
+            valueOffset++;
         }
-        out.append(bytes, value, metric.metricEnd());
+        out.append(bytes, valueOffset, metric.metricEnd());
     }
 
-    private static long sizeOf(String text) {
+    private static long stringFieldSize(String text) {
         return 1L + CodedOutputStream.computeStringSizeNoTag(text);
     }
 

@@ -53,12 +53,12 @@ public final class ProtobufTextEncoder {
         try {
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 int length = metric.metricEnd() - metric.metricStart();
-                if (length > WHOLE_BYTES_MAX && !type.isPlain()) {
+                if (length > WHOLE_BYTES_MAX && !type.isScalar()) {
                     appendFields(MetricFamily.getDescriptor(), metric.bytes(), metric.metricStart(), length, 0);
                 } else {
                     ByteBuilder typed = new ByteBuilder(length);
                     ProtobufEncoder.appendMetric(typed, metric, family.type(), type);
-                    append(MetricFamily.parseFrom(typed.array()), 0);
+                    appendMessage(MetricFamily.parseFrom(typed.array()), 0);
                 }
             }
         } catch (IOException e) {
@@ -67,7 +67,7 @@ public final class ProtobufTextEncoder {
     }
 
     /** Writes the newline that terminates a family. */
-    public void appendEnd() {
+    public void endFamily() {
         out.append('\n');
     }
 
@@ -103,13 +103,13 @@ public final class ProtobufTextEncoder {
                 continue;
             }
             if (field != null && size > WHOLE_BYTES_MAX && field.isPackable()) {
-                appendPacked(field, CodedInputStream.newInstance(bytes, to - size, size), depth);
+                appendPackedField(field, CodedInputStream.newInstance(bytes, to - size, size), depth);
             } else if (field != null && size > WHOLE_BYTES_MAX && field.getType() == FieldDescriptor.Type.MESSAGE) {
                 appendLine(field.getName() + " {", depth);
                 appendFields(field.getMessageType(), bytes, to - size, size, depth + 1);
                 appendLine("}", depth);
             } else {
-                append(DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, to - from)), depth);
+                appendMessage(DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, to - from)), depth);
             }
         }
     }
@@ -118,7 +118,7 @@ public final class ProtobufTextEncoder {
      * Writes one line per element of a packed field. The Prometheus client model packs only bucket deltas and bucket
      * counts.
      */
-    private void appendPacked(FieldDescriptor field, CodedInputStream in, int depth) throws IOException {
+    private void appendPackedField(FieldDescriptor field, CodedInputStream in, int depth) throws IOException {
         while (!in.isAtEnd()) {
             String number = field.getType() == FieldDescriptor.Type.DOUBLE
                     ? Double.toString(in.readDouble())
@@ -127,9 +127,9 @@ public final class ProtobufTextEncoder {
         }
     }
 
-    private void append(Message part, int depth) {
+    private void appendMessage(Message message, int depth) {
         // Not String.lines: the printer does not escape a carriage return.
-        for (String line : printer.printToString(part).split("\n", -1)) {
+        for (String line : printer.printToString(message).split("\n", -1)) {
             if (!line.isEmpty()) {
                 appendLine(line, depth);
             }

@@ -13,7 +13,7 @@ import java.util.List;
  * Not thread-safe.
  */
 final class SampleLineWriter {
-    private static final boolean[] LEGACY = legacyCharacters();
+    private static final boolean[] IS_LEGACY_CHAR = buildLegacyCharTable();
 
     private final ByteBuilder out;
     private final byte[] name;
@@ -21,15 +21,15 @@ final class SampleLineWriter {
 
     SampleLineWriter(ByteBuilder out, String name) {
         this.out = out;
-        this.nameQuoted = !NameRules.LEGACY.allowsMetric(name);
-        ByteBuilder written = new ByteBuilder(name.length() + 16);
-        appendEscaped(written, name);
-        this.name = written.toByteArray();
+        this.nameQuoted = !NameRules.LEGACY.isValidMetricName(name);
+        ByteBuilder escapedName = new ByteBuilder(name.length() + 16);
+        appendEscaped(escapedName, name);
+        this.name = escapedName.toByteArray();
     }
 
     /** Writes a metric name for a HELP, TYPE or UNIT line, quoting it if necessary. */
     static void appendName(ByteBuilder out, String name) {
-        if (NameRules.LEGACY.allowsMetric(name)) {
+        if (NameRules.LEGACY.isValidMetricName(name)) {
             out.append(name);
         } else {
             out.append('"');
@@ -59,7 +59,7 @@ final class SampleLineWriter {
      * Formats a metric's labels for {@link #append(String, byte[], double)}. Returns an empty array if the metric has
      * no labels.
      */
-    byte[] labels(MetricCursor metric) {
+    byte[] formatLabels(MetricCursor metric) {
         ByteBuilder labels = new ByteBuilder(metric.valueStart() - metric.labelsStart() + 16);
         if (metric.nextLabel()) {
             appendLabels(labels, metric);
@@ -69,7 +69,7 @@ final class SampleLineWriter {
 
     /** Writes a sample with a name suffix and preformatted labels, without a trailing newline. */
     void append(String suffix, byte[] labels, double value) {
-        appendStart(suffix);
+        appendSampleName(suffix);
         if (nameQuoted) {
             if (labels.length > 0) {
                 out.append(',').append(labels);
@@ -86,7 +86,7 @@ final class SampleLineWriter {
      * and then calls {@link #appendAfterBound}.
      */
     void appendUpToBound(String suffix, byte[] labels, String label) {
-        appendStart(suffix);
+        appendSampleName(suffix);
         out.append(nameQuoted ? ',' : '{');
         if (labels.length > 0) {
             out.append(labels).append(',');
@@ -99,7 +99,7 @@ final class SampleLineWriter {
     }
 
     /** Writes an exemplar's labels in braces. The label names must be legacy names. */
-    void append(List<LabelPair> labels) {
+    void appendExemplarLabels(List<LabelPair> labels) {
         String separator = "{";
         for (LabelPair label : labels) {
             byte[] value = label.getValueBytes().toByteArray();
@@ -111,7 +111,7 @@ final class SampleLineWriter {
         out.append(labels.isEmpty() ? "{}" : "}");
     }
 
-    private void appendStart(String suffix) {
+    private void appendSampleName(String suffix) {
         if (nameQuoted) {
             appendQuotedName(suffix);
         } else {
@@ -150,7 +150,7 @@ final class SampleLineWriter {
             return false;
         }
         for (int i = from; i < end; i++) {
-            if (!LEGACY[bytes[i] & 0xFF]) {
+            if (!IS_LEGACY_CHAR[bytes[i] & 0xFF]) {
                 return false;
             }
         }
@@ -174,10 +174,10 @@ final class SampleLineWriter {
         out.append(bytes, copied, to);
     }
 
-    private static boolean[] legacyCharacters() {
+    private static boolean[] buildLegacyCharTable() {
         boolean[] legacy = new boolean[1 << Byte.SIZE];
         for (int c = 0; c < legacy.length; c++) {
-            legacy[c] = NameRules.isContinuation(c, false);
+            legacy[c] = NameRules.isLegacyNamePart(c, false);
         }
         return legacy;
     }

@@ -36,61 +36,61 @@ public final class StoredDistribution {
     private static final int ZERO_COUNT_FLOAT = (Histogram.ZERO_COUNT_FLOAT_FIELD_NUMBER << 3) | FIXED;
 
     private final byte[] bytes;
-    private final Histogram numbers;
+    private final Histogram scalarFields;
     private int start;
     private int length;
 
     /** The positive or the negative buckets of a native histogram. A histogram has either deltas or counts. */
-    public record Side(Iterable<BucketSpan> spans, Iterable<Long> deltas, Iterable<Double> counts) {}
+    public record NativeBuckets(Iterable<BucketSpan> spans, Iterable<Long> deltas, Iterable<Double> counts) {}
 
     /** Creates a reader for the cursor's current metric, which belongs to a family of the given type. */
     public StoredDistribution(MetricType type, MetricCursor metric) {
         bytes = metric.bytes();
         try {
-            locate(type.hasBuckets() ? Metric.HISTOGRAM_FIELD_NUMBER : Metric.SUMMARY_FIELD_NUMBER, metric);
-            numbers = readNumbers();
+            locateField(type.hasBuckets() ? Metric.HISTOGRAM_FIELD_NUMBER : Metric.SUMMARY_FIELD_NUMBER, metric);
+            scalarFields = readScalarFields();
         } catch (IOException e) {
-            throw damaged(e);
+            throw corruptMetricError(e);
         }
     }
 
     /** Returns a histogram that holds only the scalar fields. For a summary, these are the count and the sum. */
-    public Histogram numbers() {
-        return numbers;
+    public Histogram scalarFields() {
+        return scalarFields;
     }
 
     public Iterable<Quantile> quantiles() {
-        return messages(Summary.QUANTILE_FIELD_NUMBER, Quantile.parser());
+        return repeatedMessages(Summary.QUANTILE_FIELD_NUMBER, Quantile.parser());
     }
 
     /** Returns the classic buckets. */
     public Iterable<Bucket> buckets() {
-        return messages(Histogram.BUCKET_FIELD_NUMBER, Bucket.parser());
+        return repeatedMessages(Histogram.BUCKET_FIELD_NUMBER, Bucket.parser());
     }
 
-    public Side negative() {
-        return side(
+    public NativeBuckets negativeBuckets() {
+        return nativeBuckets(
                 Histogram.NEGATIVE_SPAN_FIELD_NUMBER,
                 Histogram.NEGATIVE_DELTA_FIELD_NUMBER,
                 Histogram.NEGATIVE_COUNT_FIELD_NUMBER);
     }
 
-    public Side positive() {
-        return side(
+    public NativeBuckets positiveBuckets() {
+        return nativeBuckets(
                 Histogram.POSITIVE_SPAN_FIELD_NUMBER,
                 Histogram.POSITIVE_DELTA_FIELD_NUMBER,
                 Histogram.POSITIVE_COUNT_FIELD_NUMBER);
     }
 
-    private Side side(int spans, int deltas, int counts) {
-        return new Side(
-                messages(spans, BucketSpan.parser()),
-                () -> new Elements<>(deltas, VARINT, CodedInputStream::readSInt64),
-                () -> new Elements<>(counts, FIXED, CodedInputStream::readDouble));
+    private NativeBuckets nativeBuckets(int spanField, int deltaField, int countField) {
+        return new NativeBuckets(
+                repeatedMessages(spanField, BucketSpan.parser()),
+                () -> new RepeatedFieldIterator<>(deltaField, VARINT, CodedInputStream::readSInt64),
+                () -> new RepeatedFieldIterator<>(countField, FIXED, CodedInputStream::readDouble));
     }
 
-    private <T extends MessageLite> Iterable<T> messages(int field, Parser<T> parser) {
-        return () -> new Elements<>(
+    private <T extends MessageLite> Iterable<T> repeatedMessages(int field, Parser<T> parser) {
+        return () -> new RepeatedFieldIterator<>(
                 field, DELIMITED, in -> in.readMessage(parser, ExtensionRegistryLite.getEmptyRegistry()));
     }
 
@@ -98,7 +98,7 @@ public final class StoredDistribution {
      * Finds the byte range of the summary or histogram field. The field occurs only once, because a push that repeats
      * it is rejected.
      */
-    private void locate(int field, MetricCursor metric) throws IOException {
+    private void locateField(int field, MetricCursor metric) throws IOException {
         CodedInputStream in =
                 CodedInputStream.newInstance(bytes, metric.valueStart(), metric.metricEnd() - metric.valueStart());
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -111,43 +111,43 @@ public final class StoredDistribution {
         }
     }
 
-    private Histogram readNumbers() throws IOException {
-        Histogram.Builder read = Histogram.newBuilder();
+    private Histogram readScalarFields() throws IOException {
+        Histogram.Builder scalars = Histogram.newBuilder();
         CodedInputStream in = CodedInputStream.newInstance(bytes, start, length);
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             switch (tag) {
-                case COUNT -> read.setSampleCount(in.readUInt64());
-                case SUM -> read.setSampleSum(in.readDouble());
-                case COUNT_FLOAT -> read.setSampleCountFloat(in.readDouble());
-                case SCHEMA -> read.setSchema(in.readSInt32());
-                case ZERO_THRESHOLD -> read.setZeroThreshold(in.readDouble());
-                case ZERO_COUNT -> read.setZeroCount(in.readUInt64());
-                case ZERO_COUNT_FLOAT -> read.setZeroCountFloat(in.readDouble());
+                case COUNT -> scalars.setSampleCount(in.readUInt64());
+                case SUM -> scalars.setSampleSum(in.readDouble());
+                case COUNT_FLOAT -> scalars.setSampleCountFloat(in.readDouble());
+                case SCHEMA -> scalars.setSchema(in.readSInt32());
+                case ZERO_THRESHOLD -> scalars.setZeroThreshold(in.readDouble());
+                case ZERO_COUNT -> scalars.setZeroCount(in.readUInt64());
+                case ZERO_COUNT_FLOAT -> scalars.setZeroCountFloat(in.readDouble());
                 default -> in.skipField(tag);
             }
         }
-        return read.build();
+        return scalars.build();
     }
 
-    private static IllegalStateException damaged(IOException cause) {
+    private static IllegalStateException corruptMetricError(IOException cause) {
         return new IllegalStateException("a stored metric does not parse", cause);
     }
 
-    private interface Reader<T> {
+    private interface ElementReader<T> {
         T read(CodedInputStream in) throws IOException;
     }
 
     /** Iterates over a repeated protobuf field, whether packed or not. */
-    private final class Elements<T> implements Iterator<T> {
+    private final class RepeatedFieldIterator<T> implements Iterator<T> {
         private final CodedInputStream in = CodedInputStream.newInstance(bytes, start, length);
         private final int field;
         private final int wireType;
-        private final Reader<T> reader;
+        private final ElementReader<T> reader;
 
         /** The offset before which elements can be read without reading another tag. */
         private int end;
 
-        Elements(int field, int wireType, Reader<T> reader) {
+        RepeatedFieldIterator(int field, int wireType, ElementReader<T> reader) {
             this.field = field;
             this.wireType = wireType;
             this.reader = reader;
@@ -169,7 +169,7 @@ public final class StoredDistribution {
                 }
                 return in.getTotalBytesRead() < end;
             } catch (IOException e) {
-                throw damaged(e);
+                throw corruptMetricError(e);
             }
         }
 
@@ -181,7 +181,7 @@ public final class StoredDistribution {
             try {
                 return reader.read(in);
             } catch (IOException e) {
-                throw damaged(e);
+                throw corruptMetricError(e);
             }
         }
     }

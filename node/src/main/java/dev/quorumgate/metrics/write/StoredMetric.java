@@ -21,29 +21,29 @@ public final class StoredMetric {
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** The encoded length of a metric value that consists of a single double, as nearly all values do. */
-    private static final int PLAIN_LENGTH = 11;
+    private static final int SINGLE_DOUBLE_BYTES = 11;
 
     private static final byte DOUBLE_FIELD = (1 << 3) | 1;
 
     private StoredMetric() {}
 
     /** Returns whether the metric's value consists of a single double, in the field for the given type. */
-    static boolean isPlain(MetricType type, MetricCursor metric) {
+    static boolean isSingleDouble(MetricType type, MetricCursor metric) {
         byte[] bytes = metric.bytes();
-        int value = metric.valueStart();
-        return metric.metricEnd() - value == PLAIN_LENGTH
-                && bytes[value] == fieldOf(type)
-                && bytes[value + 1] == PLAIN_LENGTH - 2
-                && bytes[value + 2] == DOUBLE_FIELD;
+        int valueOffset = metric.valueStart();
+        return metric.metricEnd() - valueOffset == SINGLE_DOUBLE_BYTES
+                && bytes[valueOffset] == valueFieldTag(type)
+                && bytes[valueOffset + 1] == SINGLE_DOUBLE_BYTES - 2
+                && bytes[valueOffset + 2] == DOUBLE_FIELD;
     }
 
-    /** Reads the value of a metric for which {@link #isPlain} is true. */
-    static double plain(MetricCursor metric) {
+    /** Reads the value of a metric for which {@link #isSingleDouble} is true. */
+    static double readSingleDouble(MetricCursor metric) {
         return (double) DOUBLES.get(metric.bytes(), metric.valueStart() + 3);
     }
 
     /** Returns the value of a counter, gauge or untyped metric. */
-    public static double number(MetricType type, Metric metric) {
+    public static double scalarValue(MetricType type, Metric metric) {
         return switch (type) {
             case COUNTER -> metric.getCounter().getValue();
             case GAUGE -> metric.getGauge().getValue();
@@ -64,26 +64,26 @@ public final class StoredMetric {
     }
 
     /** Returns a histogram's float count if it is positive, or else its integer count, as the Pushgateway does. */
-    static double count(Histogram histogram) {
-        return preferred(histogram.getSampleCountFloat(), histogram.getSampleCount());
+    static double sampleCount(Histogram histogram) {
+        return selectCount(histogram.getSampleCountFloat(), histogram.getSampleCount());
     }
 
     /** Returns a bucket's float count if it is positive, or else its integer count, as the Pushgateway does. */
-    static double count(Bucket bucket) {
-        return preferred(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+    static double cumulativeCount(Bucket bucket) {
+        return selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
     }
 
     /** Converts an unsigned 64-bit integer to the nearest double. */
-    static double unsigned(long count) {
+    static double unsignedToDouble(long count) {
         return count >= 0 ? count : ((count >>> 1) | (count & 1)) * 2.0;
     }
 
-    private static double preferred(double floatCount, long count) {
-        return floatCount > 0 ? floatCount : unsigned(count);
+    private static double selectCount(double floatCount, long count) {
+        return floatCount > 0 ? floatCount : unsignedToDouble(count);
     }
 
     /** Returns the protobuf tag of the counter, gauge or untyped field. */
-    private static byte fieldOf(MetricType type) {
+    private static byte valueFieldTag(MetricType type) {
         return switch (type) {
             case COUNTER -> (3 << 3) | 2;
             case GAUGE -> (2 << 3) | 2;

@@ -28,7 +28,7 @@ public enum TextDialect {
             if (help.isPresent()) {
                 appendHelp(out, name, help.get(), false);
             }
-            appendLine(out, "# TYPE ", name, word(type));
+            appendMetadataLine(out, "# TYPE ", name, typeName(type));
         }
 
         @Override
@@ -52,11 +52,11 @@ public enum TextDialect {
         @Override
         public void appendHeader(
                 ByteBuilder out, String name, Optional<String> help, Optional<String> unit, MetricType type) {
-            String family = family(name, type);
+            String family = openMetricsFamilyName(name, type);
             boolean isUnknown = type == MetricType.UNTYPED || OpenMetricsRules.losesCounterType(name, type);
-            appendLine(out, "# TYPE ", family, isUnknown ? "unknown" : word(type));
-            if (unit.isPresent() && NameRules.LEGACY.allowsLabel(unit.get())) {
-                appendLine(out, "# UNIT ", family, unit.get());
+            appendMetadataLine(out, "# TYPE ", family, isUnknown ? "unknown" : typeName(type));
+            if (unit.isPresent() && NameRules.LEGACY.isValidLabelName(unit.get())) {
+                appendMetadataLine(out, "# UNIT ", family, unit.get());
             }
             if (help.isPresent()) {
                 appendHelp(out, family, help.get(), true);
@@ -96,7 +96,7 @@ public enum TextDialect {
     /**
      * Writes the metadata lines that precede a family's samples.
      *
-     * @param unit the family's unit, which must satisfy {@link OpenMetricsRules#allowUnit}
+     * @param unit the family's unit, which must satisfy {@link OpenMetricsRules#isValidUnit}
      */
     public abstract void appendHeader(
             ByteBuilder out, String name, Optional<String> help, Optional<String> unit, MetricType type);
@@ -114,7 +114,7 @@ public enum TextDialect {
     abstract void appendBound(ByteBuilder out, double bound);
 
     /** Returns the OpenMetrics family name, which omits a counter's {@code _total} suffix. */
-    static String family(String name, MetricType type) {
+    static String openMetricsFamilyName(String name, MetricType type) {
         return type == MetricType.COUNTER && name.endsWith(TOTAL) && name.length() > TOTAL.length()
                 ? name.substring(0, name.length() - TOTAL.length())
                 : name;
@@ -124,12 +124,12 @@ public enum TextDialect {
      * Returns whether an exemplar is valid in OpenMetrics. An invalid exemplar could make a scraper reject the whole
      * response.
      */
-    static boolean isValid(Exemplar exemplar) {
+    static boolean isValidExemplar(Exemplar exemplar) {
         int length = 0;
         for (LabelPair label : exemplar.getLabelList()) {
             length += label.getName().length()
                     + label.getValue().codePointCount(0, label.getValue().length());
-            if (!NameRules.LEGACY.allowsLabel(label.getName())) {
+            if (!NameRules.LEGACY.isValidLabelName(label.getName())) {
                 return false;
             }
         }
@@ -138,11 +138,11 @@ public enum TextDialect {
 
     /** Appends an exemplar to the current sample line. Skips an invalid exemplar. */
     static void appendExemplar(ByteBuilder out, SampleLineWriter lines, Exemplar exemplar) {
-        if (!isValid(exemplar)) {
+        if (!isValidExemplar(exemplar)) {
             return;
         }
         out.append(" # ");
-        lines.append(exemplar.getLabelList());
+        lines.appendExemplarLabels(exemplar.getLabelList());
         out.append(' ').append(exemplar.getValue());
         if (exemplar.hasTimestamp()) {
             BigDecimal seconds = BigDecimal.valueOf(exemplar.getTimestamp().getSeconds())
@@ -151,11 +151,11 @@ public enum TextDialect {
         }
     }
 
-    private static String word(MetricType type) {
-        return type.hasBuckets() ? MetricType.HISTOGRAM.word() : type.word();
+    private static String typeName(MetricType type) {
+        return type.hasBuckets() ? MetricType.HISTOGRAM.lowerCaseName() : type.lowerCaseName();
     }
 
-    private static void appendLine(ByteBuilder out, String keyword, String name, String text) {
+    private static void appendMetadataLine(ByteBuilder out, String keyword, String name, String text) {
         out.append(keyword);
         SampleLineWriter.appendName(out, name);
         out.append(' ').append(text).append('\n');
@@ -165,7 +165,7 @@ public enum TextDialect {
         out.append("# HELP ");
         SampleLineWriter.appendName(out, name);
         out.append(' ');
-        ByteBuilder.inUtf8(help, part -> appendEscaped(out, part, escapesQuotes));
+        ByteBuilder.encodeUtf8InChunks(help, chunk -> appendEscaped(out, chunk, escapesQuotes));
         out.append('\n');
     }
 

@@ -32,21 +32,21 @@ public final class TextEncoder {
 
     /** Writes the samples of a family, which must have the name passed to the constructor. */
     public void append(MetricFamily family) {
-        for (MetricCursor metric = cursor.restart(family); metric.nextMetric(); ) {
+        for (MetricCursor metric = cursor.reset(family); metric.nextMetric(); ) {
             switch (family.type()) {
-                case COUNTER, GAUGE, UNTYPED -> appendPlain(family.type(), metric);
+                case COUNTER, GAUGE, UNTYPED -> appendScalarSample(family.type(), metric);
                 case SUMMARY -> appendSummary(metric);
                 case HISTOGRAM, GAUGE_HISTOGRAM -> appendHistogram(metric);
             }
         }
     }
 
-    private void appendPlain(MetricType type, MetricCursor metric) {
-        if (StoredMetric.isPlain(type, metric)) {
-            lines.append(metric, StoredMetric.plain(metric));
+    private void appendScalarSample(MetricType type, MetricCursor metric) {
+        if (StoredMetric.isSingleDouble(type, metric)) {
+            lines.append(metric, StoredMetric.readSingleDouble(metric));
         } else {
             Metric decoded = StoredMetric.decode(metric);
-            lines.append(metric, StoredMetric.number(type, decoded));
+            lines.append(metric, StoredMetric.scalarValue(type, decoded));
             if (type == MetricType.COUNTER && decoded.getCounter().hasExemplar()) {
                 appendExemplar(counterExemplars, decoded.getCounter().getExemplar());
             }
@@ -56,49 +56,49 @@ public final class TextEncoder {
 
     private void appendSummary(MetricCursor metric) {
         StoredDistribution summary = new StoredDistribution(MetricType.SUMMARY, metric);
-        byte[] labels = lines.labels(metric);
+        byte[] labels = lines.formatLabels(metric);
         for (Quantile quantile : summary.quantiles()) {
-            appendBounded(NO_SUFFIX, labels, "quantile", quantile.getQuantile(), quantile.getValue());
+            appendSampleWithBound(NO_SUFFIX, labels, "quantile", quantile.getQuantile(), quantile.getValue());
             out.append('\n');
         }
-        append(SUM, labels, summary.numbers().getSampleSum());
-        append(COUNT, labels, StoredMetric.unsigned(summary.numbers().getSampleCount()));
+        appendSampleLine(SUM, labels, summary.scalarFields().getSampleSum());
+        appendSampleLine(COUNT, labels, StoredMetric.unsignedToDouble(summary.scalarFields().getSampleCount()));
     }
 
     private void appendHistogram(MetricCursor metric) {
         StoredDistribution histogram = new StoredDistribution(MetricType.HISTOGRAM, metric);
-        byte[] labels = lines.labels(metric);
-        double count = StoredMetric.count(histogram.numbers());
-        boolean infinityShown = false;
+        byte[] labels = lines.formatLabels(metric);
+        double count = StoredMetric.sampleCount(histogram.scalarFields());
+        boolean hasInfiniteBucket = false;
         for (Bucket bucket : histogram.buckets()) {
-            appendBounded(BUCKET, labels, "le", bucket.getUpperBound(), StoredMetric.count(bucket));
+            appendSampleWithBound(BUCKET, labels, "le", bucket.getUpperBound(), StoredMetric.cumulativeCount(bucket));
             if (bucket.hasExemplar()) {
                 appendExemplar(dialect == TextDialect.OPENMETRICS, bucket.getExemplar());
             }
             out.append('\n');
-            infinityShown |= bucket.getUpperBound() == Double.POSITIVE_INFINITY;
+            hasInfiniteBucket |= bucket.getUpperBound() == Double.POSITIVE_INFINITY;
         }
-        if (!infinityShown) {
-            appendBounded(BUCKET, labels, "le", Double.POSITIVE_INFINITY, count);
+        if (!hasInfiniteBucket) {
+            appendSampleWithBound(BUCKET, labels, "le", Double.POSITIVE_INFINITY, count);
             out.append('\n');
         }
-        append(SUM, labels, histogram.numbers().getSampleSum());
-        append(COUNT, labels, count);
+        appendSampleLine(SUM, labels, histogram.scalarFields().getSampleSum());
+        appendSampleLine(COUNT, labels, count);
     }
 
-    private void append(String suffix, byte[] labels, double value) {
+    private void appendSampleLine(String suffix, byte[] labels, double value) {
         lines.append(suffix, labels, value);
         out.append('\n');
     }
 
-    private void appendBounded(String suffix, byte[] labels, String label, double bound, double value) {
+    private void appendSampleWithBound(String suffix, byte[] labels, String label, double bound, double value) {
         lines.appendUpToBound(suffix, labels, label);
         dialect.appendBound(out, bound);
         lines.appendAfterBound(value);
     }
 
-    private void appendExemplar(boolean isShown, Exemplar exemplar) {
-        if (isShown) {
+    private void appendExemplar(boolean isEnabled, Exemplar exemplar) {
+        if (isEnabled) {
             TextDialect.appendExemplar(out, lines, exemplar);
         }
     }

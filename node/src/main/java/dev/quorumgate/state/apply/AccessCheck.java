@@ -11,104 +11,104 @@ import java.util.Optional;
  * the command is allowed. The keys of a multi-group deletion or a restore are checked later, as they are processed,
  * because the command may pause before it reaches them.
  */
-record AccessCheck(Permissions client, EntryWorkMeter work) implements Command.Cases<Optional<String>> {
+record AccessCheck(Permissions permissions, EntryWorkMeter work) implements Command.Visitor<Optional<String>> {
     @Override
-    public Optional<String> push(Command.Push push) {
-        return client.denial(Permission.PUSH, push.key());
+    public Optional<String> visitPush(Command.Push push) {
+        return permissions.checkForGroup(Permission.PUSH, push.key());
     }
 
     @Override
-    public Optional<String> pushGroups(Command.PushGroups pushes) {
+    public Optional<String> visitPushGroups(Command.PushGroups pushes) {
         Optional<String> denial = Optional.empty();
         for (int i = 0; i < pushes.pushes().size() && denial.isEmpty(); i++) {
             if (i > 0) {
-                work.beginFurtherGroup();
+                work.beginNextAtomicGroup();
             }
-            denial = push(pushes.pushes().get(i));
+            denial = visitPush(pushes.pushes().get(i));
         }
         return denial;
     }
 
     @Override
-    public Optional<String> recordFailure(Command.RecordFailure failure) {
-        return client.denial(Permission.PUSH, failure.key());
+    public Optional<String> visitRecordFailure(Command.RecordFailure failure) {
+        return permissions.checkForGroup(Permission.PUSH, failure.key());
     }
 
     @Override
-    public Optional<String> noteRefusal(Command.NoteRefusal refusal) {
-        return client.denial(Permission.PUSH, refusal.key());
+    public Optional<String> visitRecordRefusal(Command.RecordRefusal refusal) {
+        return permissions.checkForGroup(Permission.PUSH, refusal.key());
     }
 
     @Override
-    public Optional<String> ping(Command.Ping ping) {
-        return client.denial(Permission.PUSH, ping.key());
+    public Optional<String> visitPing(Command.Ping ping) {
+        return permissions.checkForGroup(Permission.PUSH, ping.key());
     }
 
     @Override
-    public Optional<String> export(Command.Export export) {
-        return client.denial(Permission.PUSH, export.key());
+    public Optional<String> visitExport(Command.Export export) {
+        return permissions.checkForGroup(Permission.PUSH, export.key());
     }
 
     @Override
-    public Optional<String> delete(Command.Delete delete) {
-        return client.denial(Permission.DELETE, delete.key());
+    public Optional<String> visitDelete(Command.Delete delete) {
+        return permissions.checkForGroup(Permission.DELETE, delete.key());
     }
 
     @Override
-    public Optional<String> deleteMatching(Command.DeleteMatching delete) {
-        return client.denialForAny(Permission.DELETE);
+    public Optional<String> visitDeleteMatching(Command.DeleteMatching delete) {
+        return permissions.checkForAnyGroup(Permission.DELETE);
     }
 
     @Override
-    public Optional<String> deleteGroups(Command.DeleteGroups delete) {
+    public Optional<String> visitDeleteGroups(Command.DeleteGroups delete) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<String> wipe(Command.Wipe wipe) {
-        return client.denialForAll(Permission.ADMIN);
+    public Optional<String> visitWipe(Command.Wipe wipe) {
+        return permissions.checkForAllGroups(Permission.ADMIN);
     }
 
     @Override
-    public Optional<String> restore(Command.Restore restore) {
+    public Optional<String> visitRestore(Command.Restore restore) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<String> changeSeries(Command.ChangeSeries change) {
+    public Optional<String> visitChangeSeries(Command.ChangeSeries change) {
         return change.action() == Command.SeriesAction.DELETE
-                ? client.denial(Permission.DELETE, change.key())
+                ? permissions.checkForGroup(Permission.DELETE, change.key())
                 : Optional.of("only the leader expires, merges and recounts series");
     }
 
     @Override
-    public Optional<String> restoreSeries(Command.RestoreSeries restore) {
-        return client.denial(Permission.DELETE, restore.key());
+    public Optional<String> visitRestoreSeries(Command.RestoreSeries restore) {
+        return permissions.checkForGroup(Permission.DELETE, restore.key());
     }
 
     @Override
-    public Optional<String> keyedPush(Command.KeyedPush keyed) {
-        return push(keyed.push());
+    public Optional<String> visitKeyedPush(Command.KeyedPush keyed) {
+        return visitPush(keyed.push());
     }
 
     @Override
-    public Optional<String> setRules(Command.SetRules change) {
+    public Optional<String> visitSetRules(Command.SetRules change) {
         return Optional.of("only the admin port changes rules");
     }
 
     @Override
-    public Optional<String> expire(Command.Expire expire) {
+    public Optional<String> visitExpire(Command.Expire expire) {
         return Optional.of("only the leader expires groups");
     }
 
     @Override
-    public Optional<String> request(Command.Request request) {
+    public Optional<String> visitRequest(Command.Request request) {
         return Optional.of("a request cannot contain another one");
     }
 
     /** Allows any client to resume an operation, because it was authorized when it started. */
     @Override
-    public Optional<String> resume(Command.Resume resume) {
+    public Optional<String> visitResume(Command.Resume resume) {
         return Optional.empty();
     }
 }

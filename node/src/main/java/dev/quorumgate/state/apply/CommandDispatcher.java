@@ -16,130 +16,130 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Dispatches a command to the executor for its type. */
-record CommandDispatcher(EntryContext entry, Caller caller) implements Command.Cases<Outcome> {
+record CommandDispatcher(EntryContext entry, Caller caller) implements Command.Visitor<Outcome> {
     static Outcome execute(EntryContext entry, Caller caller, Command command) {
         entry.groups()
-                .names()
+                .nameIndex()
                 .limitComparisons(command instanceof Command.Push || command instanceof Command.PushGroups);
-        return command.match(new CommandDispatcher(entry, caller));
+        return command.accept(new CommandDispatcher(entry, caller));
     }
 
     @Override
-    public Outcome request(Command.Request request) {
+    public Outcome visitRequest(Command.Request request) {
         Permissions permissions = Permissions.of(entry.groups().rules().document(), request.userNames())
-                .with(entry.groups().matching());
+                .with(entry.groups().matcher());
         Caller client = new Caller(caller.sequence(), permissions, request.userNames(), request.idempotencyKey());
-        Optional<String> denial = request.command().match(new AccessCheck(permissions, entry.work()));
-        return denial.isPresent() ? Outcome.Rejected.denied(denial.get()) : execute(entry, client, request.command());
+        Optional<String> denial = request.command().accept(new AccessCheck(permissions, entry.workMeter()));
+        return denial.isPresent() ? Outcome.Rejected.permissionDenied(denial.get()) : execute(entry, client, request.command());
     }
 
     @Override
-    public Outcome keyedPush(Command.KeyedPush keyed) {
+    public Outcome visitKeyedPush(Command.KeyedPush keyed) {
         Optional<UUID> key =
-                entry.format().takesOperatorKeys() ? Optional.of(keyed.idempotencyKey()) : Optional.empty();
-        return execute(entry, caller.withKey(key), keyed.push());
+                entry.format().supportsAdminIdempotencyKeys() ? Optional.of(keyed.idempotencyKey()) : Optional.empty();
+        return execute(entry, caller.withIdempotencyKey(key), keyed.push());
     }
 
     @Override
-    public Outcome push(Command.Push push) {
-        if (push.imported().flatMap(Command.Times::saved).isPresent()) {
+    public Outcome visitPush(Command.Push push) {
+        if (push.imported().flatMap(Command.ImportMetadata::backupState).isPresent()) {
             return new BackupImportExecutor(entry, caller, push).apply();
         }
         return push.imported().isEmpty()
-                ? new PushExecutor(entry, caller).one(push)
+                ? new PushExecutor(entry, caller).applyPush(push)
                 : new ImportExecutor(entry, caller, push).apply();
     }
 
     @Override
-    public Outcome pushGroups(Command.PushGroups command) {
-        return new PushExecutor(entry, caller).several(command.pushes());
+    public Outcome visitPushGroups(Command.PushGroups command) {
+        return new PushExecutor(entry, caller).applyMultiPush(command.pushes());
     }
 
     @Override
-    public Outcome recordFailure(Command.RecordFailure failure) {
-        new PushExecutor(entry, caller).fail(failure, caller.sequence());
+    public Outcome visitRecordFailure(Command.RecordFailure failure) {
+        new PushExecutor(entry, caller).recordFailure(failure, caller.sequence());
         return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, failure.reason(), 0);
     }
 
     @Override
-    public Outcome noteRefusal(Command.NoteRefusal note) {
+    public Outcome visitRecordRefusal(Command.RecordRefusal note) {
         Run refusal = Run.ofPush(Run.Kind.REFUSED, entry.timeNanos(), 0, note.reason(), note.source());
-        entry.runs().refused(entry.totals().targetOf(note.key()), refusal, caller.userNames());
+        entry.runRecorder().recordRefusal(entry.totals().resolveTargetKey(note.key()), refusal, caller.userNames());
         return Outcome.ACCEPTED;
     }
 
     @Override
-    public Outcome ping(Command.Ping ping) {
+    public Outcome visitPing(Command.Ping ping) {
         return new PingExecutor(entry, caller, ping).apply();
     }
 
     @Override
-    public Outcome export(Command.Export export) {
+    public Outcome visitExport(Command.Export export) {
         return ExportExecutor.apply(entry, caller, export);
     }
 
     @Override
-    public Outcome delete(Command.Delete delete) {
-        return new DeletionExecutor(entry, caller).one(delete.key());
+    public Outcome visitDelete(Command.Delete delete) {
+        return new DeletionExecutor(entry, caller).deleteGroup(delete.key());
     }
 
     @Override
-    public Outcome deleteMatching(Command.DeleteMatching delete) {
-        return new DeletionExecutor(entry, caller).matching(delete);
+    public Outcome visitDeleteMatching(Command.DeleteMatching delete) {
+        return new DeletionExecutor(entry, caller).deleteMatching(delete);
     }
 
     @Override
-    public Outcome deleteGroups(Command.DeleteGroups delete) {
-        return new DeletionExecutor(entry, caller).byKeys(delete);
+    public Outcome visitDeleteGroups(Command.DeleteGroups delete) {
+        return new DeletionExecutor(entry, caller).deleteByKeys(delete);
     }
 
     @Override
-    public Outcome wipe(Command.Wipe wipe) {
+    public Outcome visitWipe(Command.Wipe wipe) {
         return new DeletionExecutor(entry, caller).wipe();
     }
 
     @Override
-    public Outcome expire(Command.Expire expire) {
+    public Outcome visitExpire(Command.Expire expire) {
         return new DeletionExecutor(entry, caller).expire(expire);
     }
 
     @Override
-    public Outcome restore(Command.Restore restore) {
+    public Outcome visitRestore(Command.Restore restore) {
         return entry.format().mergesOnUndo()
-                ? new UndoExecutor(entry, caller).groups(restore)
+                ? new UndoExecutor(entry, caller).restoreGroups(restore)
                 : new Format8Restore(entry, caller, restore).apply();
     }
 
     @Override
-    public Outcome changeSeries(Command.ChangeSeries change) {
+    public Outcome visitChangeSeries(Command.ChangeSeries change) {
         return new SeriesExecutor(entry, caller, change.key()).apply(change);
     }
 
     @Override
-    public Outcome restoreSeries(Command.RestoreSeries restore) {
+    public Outcome visitRestoreSeries(Command.RestoreSeries restore) {
         return entry.format().mergesOnUndo()
-                ? new UndoExecutor(entry, caller).series(restore)
+                ? new UndoExecutor(entry, caller).restoreSeries(restore)
                 : new Format8SeriesRestore(entry, caller, restore).apply();
     }
 
     @Override
-    public Outcome setRules(Command.SetRules change) {
-        return new RulesExecutor(entry).set(change, caller.sequence());
+    public Outcome visitSetRules(Command.SetRules change) {
+        return new RulesExecutor(entry).setRules(change, caller.sequence());
     }
 
     @Override
-    public Outcome resume(Command.Resume resume) {
+    public Outcome visitResume(Command.Resume resume) {
         if (resume.id() == Command.Resume.TRASH) {
             entry.trash().continueShrinking();
             return Outcome.ACCEPTED;
         }
         Backlog backlog = entry.groups().backlog();
-        return backlog.deletion(resume.id())
+        return backlog.findDeletion(resume.id())
                 .map(new DeletionExecutor(entry, caller)::resume)
                 .or(() -> backlog.rules()
                         .filter(change -> change.id() == resume.id())
                         .map(new RulesExecutor(entry)::resume))
-                .or(() -> backlog.result(resume.id()).map(Backlog.Result::outcome))
-                .orElseGet(Outcome.Forgotten::new);
+                .or(() -> backlog.findResult(resume.id()).map(Backlog.Result::toOutcome))
+                .orElseGet(Outcome.RetryTooLate::new);
     }
 }

@@ -44,18 +44,18 @@ public final class CommandExecutor {
             throw new IllegalArgumentException(
                     "log entry " + batch.index() + " is already applied, at " + position.appliedIndex());
         }
-        EntryContext entry = new EntryContext(KeyRepair.ifNeeded(view, batch), batch);
-        List<Outcome> outcomes = new CommandExecutor(entry).applyAll(batch);
-        return new StateTransition(entry.finish(), outcomes, entry.work().steps());
+        EntryContext entry = new EntryContext(KeyRepair.repairIfNeeded(view, batch), batch);
+        List<Outcome> outcomes = new CommandExecutor(entry).applyBatch(batch);
+        return new StateTransition(entry.buildView(), outcomes, entry.workMeter().unitsUsed());
     }
 
     /** Returns the effect that a command would have on a view, at the time of the view's last entry. */
-    public static StateTransition tried(StateView view, Command command) {
-        return tried(view, command, view.position().timeNanos());
+    public static StateTransition dryRun(StateView view, Command command) {
+        return dryRun(view, command, view.position().timeNanos());
     }
 
     /** Returns the effect that a command would have on a view at the given, later time. */
-    public static StateTransition tried(StateView view, Command command, long timeNanos) {
+    public static StateTransition dryRun(StateView view, Command command, long timeNanos) {
         // This format is only a minimum: the view raises it to the format of the real entries.
         return apply(
                 view,
@@ -67,67 +67,67 @@ public final class CommandExecutor {
                         OptionalLong.of(Long.MAX_VALUE)));
     }
 
-    private List<Outcome> applyAll(Batch batch) {
+    private List<Outcome> applyBatch(Batch batch) {
         if (batch.origins().isEmpty()) {
-            return applyEach(batch.commands());
+            return applyCommands(batch.commands());
         }
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Batch.Origin origin : batch.origins()) {
-            List<Command> commands = batch.commands().subList(outcomes.size(), outcomes.size() + origin.commands());
+            List<Command> commands = batch.commands().subList(outcomes.size(), outcomes.size() + origin.commandCount());
             outcomes.addAll(
-                    entry.history().batches().outcomesOf(origin).orElseGet(() -> applyFirstTime(origin, commands)));
+                    entry.history().appliedBatches().outcomesOf(origin).orElseGet(() -> applyAndRecordOutcomes(origin, commands)));
         }
         return outcomes;
     }
 
-    private List<Outcome> applyFirstTime(Batch.Origin origin, List<Command> commands) {
-        List<Outcome> outcomes = applyEach(commands);
-        if (entry.groups().rules().document().aggregates() && !commands.isEmpty()) {
-            entry.history().applied(origin, outcomes, entry.sequence());
+    private List<Outcome> applyAndRecordOutcomes(Batch.Origin origin, List<Command> commands) {
+        List<Outcome> outcomes = applyCommands(commands);
+        if (entry.groups().rules().document().hasAggregation() && !commands.isEmpty()) {
+            entry.history().recordAppliedBatch(origin, outcomes, entry.sequence());
         }
         return outcomes;
     }
 
-    private List<Outcome> applyEach(List<Command> commands) {
+    private List<Outcome> applyCommands(List<Command> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());
         for (Command command : commands) {
-            outcomes.add(applyOrTakeBack(command, Caller.operator(entry.advanceSequence(1))));
+            outcomes.add(applyOrRollBack(command, Caller.operator(entry.advanceSequence(1))));
         }
         return outcomes;
     }
 
     /** Applies a command, and rolls back all its changes if its outcome must leave the state unchanged. */
-    private Outcome applyOrTakeBack(Command command, Caller caller) {
+    private Outcome applyOrRollBack(Command command, Caller caller) {
         GroupsDelta.Savepoint groupsBefore = entry.groups().savepoint();
         History historyBefore = entry.history().savepoint();
-        Command inner = command instanceof Command.Request request ? request.command() : command;
+        Command unwrapped = command instanceof Command.Request request ? request.command() : command;
         Outcome outcome;
         try {
-            entry.work()
+            entry.workMeter()
                     .beginCommand(
-                            inner instanceof Command.PushGroups several
-                                    ? several.pushes().size()
+                            unwrapped instanceof Command.PushGroups multiPush
+                                    ? multiPush.pushes().size()
                                     : 1);
-            entry.work().spend(COMMAND_STEPS, 0);
+            entry.workMeter().spend(COMMAND_STEPS, 0);
             outcome = CommandDispatcher.execute(entry, caller, command);
-            if (hasEffect(inner, outcome)) {
+            if (shouldKeepChanges(unwrapped, outcome)) {
                 return outcome;
             }
-        } catch (EntryWorkMeter.ExceededException e) {
-            outcome = entry.work().isLight()
+        } catch (EntryWorkMeter.LimitExceededException e) {
+            outcome = entry.workMeter().hasReducedLimit()
                     ? new Outcome.Deferred()
-                    : Refusal.because(e, entry.work()).ofPushAt(0);
+                    : Refusal.from(e, entry.workMeter()).toOutcome(0);
         }
-        entry.groups().restore(groupsBefore);
-        entry.history().restore(historyBefore);
+        entry.groups().rollBackTo(groupsBefore);
+        entry.history().rollBackTo(historyBefore);
         return outcome;
     }
 
     /** Returns whether a command's changes are kept. This includes a rejected push, because it records its failure. */
-    private static boolean hasEffect(Command inner, Outcome outcome) {
-        boolean isOfSeries = inner instanceof Command.ChangeSeries || inner instanceof Command.RestoreSeries;
+    private static boolean shouldKeepChanges(Command unwrapped, Outcome outcome) {
+        boolean isSeriesCommand = unwrapped instanceof Command.ChangeSeries || unwrapped instanceof Command.RestoreSeries;
         return !(outcome instanceof Outcome.Deferred)
-                && !Outcome.Rejected.isDenial(outcome)
-                && !(isOfSeries && outcome instanceof Outcome.Rejected);
+                && !Outcome.Rejected.isPermissionDenied(outcome)
+                && !(isSeriesCommand && outcome instanceof Outcome.Rejected);
     }
 }

@@ -37,7 +37,7 @@ final class DeletionExecutor {
     private final Caller caller;
     private final GroupsDelta delta;
     private final EntryWorkMeter work;
-    private final RunRetention runs;
+    private final RunRetention runRetention;
 
     /** The command's result so far. Its ID identifies the deletion in the trash. */
     private Backlog.Result result;
@@ -46,171 +46,171 @@ final class DeletionExecutor {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
-        this.work = entry.work();
-        this.runs = new RunRetention(entry);
+        this.work = entry.workMeter();
+        this.runRetention = new RunRetention(entry);
         this.result = new Backlog.Result(caller.sequence(), 0, 0);
     }
 
-    Outcome one(GroupingKey key) {
+    Outcome deleteGroup(GroupingKey key) {
         Group group = delta.group(key);
-        runs.deletedByPath(key, group, caller.permissions());
+        runRetention.onDeletedByPath(key, group, caller.permissions());
         return group == null
-                ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(groupsOfJobOf(key))))
-                : atOnce(List.of(group));
+                ? new Outcome.Accepted(0, Optional.of(new Hint.NoSuchGroup(countDeletableGroupsInJob(key))))
+                : deleteInOneEntry(List.of(group));
     }
 
-    private int groupsOfJobOf(GroupingKey key) {
+    private int countDeletableGroupsInJob(GroupingKey key) {
         List<GroupingKey> permitted = new ArrayList<>();
-        int[] seen = {0};
-        delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (each, group) -> {
-            if (!each.job().equals(key.job()) || work.hasUsed(EntryWorkMeter.SLICE_STEPS)) {
+        int[] visited = {0};
+        delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (groupKey, group) -> {
+            if (!groupKey.job().equals(key.job()) || work.hasUsedUnits(EntryWorkMeter.SLICE_UNITS)) {
                 return false;
             }
-            work.spendExcused(1, 0);
-            if (caller.permissions().may(Permission.DELETE, each)) {
-                permitted.add(each);
+            work.spendExempt(1, 0);
+            if (caller.permissions().isAllowed(Permission.DELETE, groupKey)) {
+                permitted.add(groupKey);
             }
-            return ++seen[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
+            return ++visited[0] < Hint.NoSuchGroup.GROUPS_OF_JOB_MAX;
         });
         return permitted.size();
     }
 
-    Outcome byKeys(Command.DeleteGroups command) {
+    Outcome deleteByKeys(Command.DeleteGroups command) {
         boolean isContinued =
-                entry.format().deletesInSteps() && command.deletion().isPresent();
-        result = new Backlog.Result(isContinued ? command.deletion().getAsLong() : caller.sequence(), 0, 0);
+                entry.format().supportsMultiEntryDeletion() && command.deletionId().isPresent();
+        result = new Backlog.Result(isContinued ? command.deletionId().getAsLong() : caller.sequence(), 0, 0);
         int done = 0;
-        for (; done < command.keys().size() && !work.hasUsed(pauseAt(isContinued)); done++) {
+        for (; done < command.keys().size() && !work.hasUsedUnits(workLimit(isContinued)); done++) {
             GroupingKey key = command.keys().get(done);
-            Optional<String> denial = caller.permissions().denial(Permission.DELETE, key);
+            Optional<String> denial = caller.permissions().checkForGroup(Permission.DELETE, key);
             if (denial.isPresent()) {
-                return Outcome.Rejected.denied(denial.get());
+                return Outcome.Rejected.permissionDenied(denial.get());
             }
             switch (command.purpose()) {
-                case DELETE -> delete(key);
+                case DELETE -> deleteUnlessPushedSince(key);
                 case RETIRE -> retire(key);
-                case FORGET -> forget(key);
+                case FORGET -> removeTombstone(key);
             }
         }
-        makeRoomInTrash(0);
-        boolean isUnfinished = entry.format().deletesInSteps()
+        enforceTrashLimit(0);
+        boolean isUnfinished = entry.format().supportsMultiEntryDeletion()
                 && (command.hasMore() || done < command.keys().size());
-        return isUnfinished ? new Outcome.Unfinished(result.id(), done, result.outcome()) : result.outcome();
+        return isUnfinished ? new Outcome.Unfinished(result.id(), done, result.toOutcome()) : result.toOutcome();
     }
 
     Outcome wipe() {
-        if (entry.format().deletesInSteps()) {
-            runs.wiped(result.id());
-            return begin(GroupSelector.ALL, Permissions.ALL, caller.sequence());
+        if (entry.format().supportsMultiEntryDeletion()) {
+            runRetention.onWiped(result.id());
+            return startDeletion(GroupSelector.ALL, Permissions.ALL, caller.sequence());
         }
-        List<Group> all = new ArrayList<>(delta.byKey().size());
-        delta.byKey().forEachEntry((key, group) -> all.add(group));
-        return atOnce(all);
+        List<Group> groups = new ArrayList<>(delta.byKey().size());
+        delta.byKey().forEachEntry((key, group) -> groups.add(group));
+        return deleteInOneEntry(groups);
     }
 
-    Outcome matching(Command.DeleteMatching command) {
-        if (!entry.format().deletesInSteps() || command.seenSequence().isEmpty()) {
-            return matchingAtOnce(command);
+    Outcome deleteMatching(Command.DeleteMatching command) {
+        if (!entry.format().supportsMultiEntryDeletion() || command.seenSequence().isEmpty()) {
+            return deleteMatchingInOneEntry(command);
         }
         long seenSequence = command.seenSequence().getAsLong();
-        OptionalLong matching =
-                command.expectedCount().isPresent() ? count(command.selector(), seenSequence) : OptionalLong.empty();
-        return matching.isPresent() && !matching.equals(command.expectedCount())
-                ? new Outcome.UnexpectedCount(matching.getAsLong())
-                : begin(command.selector(), caller.permissions(), seenSequence);
+        OptionalLong matchCount =
+                command.expectedCount().isPresent() ? countMatching(command.selector(), seenSequence) : OptionalLong.empty();
+        return matchCount.isPresent() && !matchCount.equals(command.expectedCount())
+                ? new Outcome.UnexpectedCount(matchCount.getAsLong())
+                : startDeletion(command.selector(), caller.permissions(), seenSequence);
     }
 
     /**
      * Returns the number of matching groups, or empty if counting exceeds the work limit. The count is optional because
      * the receiving node has just checked it.
      */
-    private OptionalLong count(GroupSelector selector, long seenSequence) {
+    private OptionalLong countMatching(GroupSelector selector, long seenSequence) {
         long[] count = {0};
-        Optional<GroupingKey> paused = new GroupScan(delta, EntryWorkMeter.SLICE_STEPS)
+        Optional<GroupingKey> resumeKey = new GroupScan(delta, EntryWorkMeter.SLICE_UNITS)
                 .run(
                         selector,
-                        GroupScan.FIRST,
-                        group -> group.since() <= seenSequence,
-                        group -> count[0] += caller.permissions().may(Permission.DELETE, group.key()) ? 1 : 0);
-        return paused.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
+                        GroupScan.FIRST_KEY,
+                        group -> group.createdSequence() <= seenSequence,
+                        group -> count[0] += caller.permissions().isAllowed(Permission.DELETE, group.key()) ? 1 : 0);
+        return resumeKey.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
     /**
      * Deletes all matching groups within one log entry, for compatibility with entries and nodes of earlier versions.
      */
-    private Outcome matchingAtOnce(Command.DeleteMatching command) {
+    private Outcome deleteMatchingInOneEntry(Command.DeleteMatching command) {
         List<Group> matching;
         try {
             matching = new Selection(command.selector(), command.stepsMax())
-                    .from(delta.byKey()).stream()
-                            .filter(group -> caller.permissions().may(Permission.DELETE, group.key()))
+                    .selectFrom(delta.byKey()).stream()
+                            .filter(group -> caller.permissions().isAllowed(Permission.DELETE, group.key()))
                             .toList();
         } catch (SelectorTooExpensiveException e) {
             return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
         }
         return command.expectedCount().orElse(matching.size()) == matching.size()
-                ? atOnce(matching)
+                ? deleteInOneEntry(matching)
                 : new Outcome.UnexpectedCount(matching.size());
     }
 
-    private Outcome atOnce(List<Group> groups) {
-        if (!entry.format().deletesInSteps() && groups.size() == delta.byKey().size()) {
+    private Outcome deleteInOneEntry(List<Group> groups) {
+        if (!entry.format().supportsMultiEntryDeletion() && groups.size() == delta.byKey().size()) {
             groups.forEach(this::moveToTrash);
             delta.clear();
         } else {
-            groups.forEach(this::remove);
+            groups.forEach(this::trashAndRemove);
         }
-        makeRoomInTrash(0);
-        return result.outcome();
+        enforceTrashLimit(0);
+        return result.toOutcome();
     }
 
-    private Outcome begin(GroupSelector selector, Permissions client, long seenSequence) {
+    private Outcome startDeletion(GroupSelector selector, Permissions permissions, long seenSequence) {
         if (delta.backlog().deletions().size() >= Backlog.DELETIONS_MAX) {
             return new Outcome.Deferred();
         }
         Backlog.Deletion deletion = new Backlog.Deletion(
-                selector, client.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST, result);
-        return advance(deletion, pauseAt(false)).map(this::pause).orElseGet(() -> result.outcome());
+                selector, permissions.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST_KEY, result);
+        return advanceDeletion(deletion, workLimit(false)).map(this::saveToBacklog).orElseGet(() -> result.toOutcome());
     }
 
     Outcome resume(Backlog.Deletion deletion) {
-        Optional<Backlog.Deletion> rest = advance(deletion, pauseAt(true));
-        if (rest.isPresent()) {
-            return pause(rest.get());
+        Optional<Backlog.Deletion> remainder = advanceDeletion(deletion, workLimit(true));
+        if (remainder.isPresent()) {
+            return saveToBacklog(remainder.get());
         }
-        delta.setBacklog(delta.backlog().completed(result));
-        return result.outcome();
+        delta.setBacklog(delta.backlog().complete(result));
+        return result.toOutcome();
     }
 
-    private Outcome pause(Backlog.Deletion rest) {
-        delta.setBacklog(delta.backlog().with(rest));
-        return Outcome.Unfinished.inBacklog(rest.id());
+    private Outcome saveToBacklog(Backlog.Deletion remainder) {
+        delta.setBacklog(delta.backlog().with(remainder));
+        return Outcome.Unfinished.pausedInBacklog(remainder.id());
     }
 
     /**
      * Deletes groups until the work limit is reached. Returns the remainder of the deletion, or empty if it is
      * complete.
      */
-    private Optional<Backlog.Deletion> advance(Backlog.Deletion deletion, long pauseAtSteps) {
-        result = deletion.soFar();
-        Permissions client =
-                Permissions.of(Permission.DELETE, deletion.permitted()).with(delta.matching());
+    private Optional<Backlog.Deletion> advanceDeletion(Backlog.Deletion deletion, long pauseAtSteps) {
+        result = deletion.partialResult();
+        Permissions permissions =
+                Permissions.of(Permission.DELETE, deletion.permitted()).with(delta.matcher());
         Optional<GroupingKey> next = new GroupScan(delta, pauseAtSteps)
                 .run(
                         deletion.selector(),
-                        deletion.next(),
-                        group -> group.since() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
+                        deletion.nextKey(),
+                        group -> group.createdSequence() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
                         group -> {
-                            if (client.may(Permission.DELETE, group.key())) {
-                                remove(group);
-                                runs.deleted(
+                            if (permissions.isAllowed(Permission.DELETE, group.key())) {
+                                trashAndRemove(group);
+                                runRetention.onBulkDeleted(
                                         group.key(),
-                                        key -> delta.matching().matches(deletion.selector(), key),
-                                        client,
+                                        key -> delta.matcher().matches(deletion.selector(), key),
+                                        permissions,
                                         result.id());
                             }
                         });
-        makeRoomInTrash(deletion.soFar().deletedGroups());
+        enforceTrashLimit(deletion.partialResult().deletedGroups());
         return next.map(key ->
                 new Backlog.Deletion(deletion.selector(), deletion.permitted(), deletion.seenSequence(), key, result));
     }
@@ -219,8 +219,8 @@ final class DeletionExecutor {
      * Returns the number of work units after which a deletion pauses. The first entry gets the largest budget, so that
      * most deletions complete within it.
      */
-    private static long pauseAt(boolean isContinued) {
-        return isContinued ? EntryWorkMeter.SLICE_STEPS : EntryWorkMeter.COMMAND_STEPS - EntryWorkMeter.SLICE_STEPS / 2;
+    private static long workLimit(boolean isContinued) {
+        return isContinued ? EntryWorkMeter.SLICE_UNITS : EntryWorkMeter.COMMAND_UNITS - EntryWorkMeter.SLICE_UNITS / 2;
     }
 
     Outcome expire(Command.Expire command) {
@@ -228,88 +228,88 @@ final class DeletionExecutor {
                 && delta.rules().clock().nowNanos() == command.clockNanos()) {
             delta.advanceExpiryClock(command.elapsedNanos());
         }
-        long leftovers = 0;
+        long alreadyExpired = 0;
         int done = 0;
-        for (; done < command.keys().size() && !work.hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
+        for (; done < command.keys().size() && !work.hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
             GroupingKey key = command.keys().get(done);
             Group group = delta.group(key);
             // If a key occurs twice, its first expiry has restarted its TTL.
-            if (group != null && delta.rules().isDue(group, delta.matching())) {
-                leftovers += group.isExpired() ? 1 : 0;
-                expire(delta.rules()
+            if (group != null && delta.rules().isExpiryDue(group, delta.matcher())) {
+                alreadyExpired += group.isExpired() ? 1 : 0;
+                expireGroup(delta.rules()
                         .document()
-                        .first(key, Rule::lastSuccess, delta.matching())
-                        .map(gauge -> LastSuccess.kept(group, gauge))
-                        .orElseGet(() -> runs.withPushNoted(group)));
+                        .findSetting(key, Rule::lastSuccess, delta.matcher())
+                        .map(gauge -> LastSuccess.saveInRunHistory(group, gauge))
+                        .orElseGet(() -> runRetention.withLastPushRecorded(group)));
             }
         }
-        makeRoomInTrash(0);
-        Outcome outcome = Outcome.Accepted.deleted(result.deletedGroups() + leftovers, result.notRestorable());
+        enforceTrashLimit(0);
+        Outcome outcome = Outcome.Accepted.ofDeletion(result.deletedGroups() + alreadyExpired, result.notRestorable());
         return done < command.keys().size() ? new Outcome.Unfinished(caller.sequence(), done, outcome) : outcome;
     }
 
-    private void expire(Group group) {
+    private void expireGroup(Group group) {
         if (!group.isExpired()) {
             moveToTrash(group);
         }
         Rule.Expiry expiry =
-                delta.rules().document().expiryOf(group.key(), delta.matching()).orElseThrow();
+                delta.rules().document().expiryOf(group.key(), delta.matcher()).orElseThrow();
         if (group.wasPushed() && !expiry.keepPushTime().isZero()) {
-            delta.expire(group, delta.rules().renewal());
+            delta.expire(group, delta.rules().renewalTimeNanos());
         } else {
             delta.remove(Objects.requireNonNull(delta.group(group.key())));
-            entry.history().removed(group.key());
-            entry.history().keepRuns(group.toBuilder().expired().build());
+            entry.history().onGroupRemoved(group.key());
+            entry.history().addTombstone(group.toBuilder().markExpired().build());
         }
     }
 
-    private void delete(GroupingKey key) {
+    private void deleteUnlessPushedSince(GroupingKey key) {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
-            remove(group);
-            runs.deleted(key, any -> true, caller.permissions(), result.id());
+            trashAndRemove(group);
+            runRetention.onBulkDeleted(key, any -> true, caller.permissions(), result.id());
         }
     }
 
     private void retire(GroupingKey key) {
         Group stored = delta.group(key);
-        RunRetention.Retired retired = runs.retiring(key, stored);
+        RunRetention.RetiredGroup retired = runRetention.prepareRetirement(key, stored);
         if (retired != null && retired.group().pushSequence() <= result.id()) {
             addToTrash(retired.group(), retired.remains());
             if (stored != null) {
                 delta.remove(stored);
             }
-            runs.retired(key, retired.remains());
+            runRetention.onRetired(key, retired.remains());
         }
     }
 
-    private void forget(GroupingKey key) {
-        Group gone = entry.history().gone(key);
-        work.spendExcused(FORGET_STEPS, 0);
-        if (gone != null && gone.pushSequence() <= result.id()) {
-            entry.history().forgetGone(key);
+    private void removeTombstone(GroupingKey key) {
+        Group tombstone = entry.history().findTombstone(key);
+        work.spendExempt(FORGET_STEPS, 0);
+        if (tombstone != null && tombstone.pushSequence() <= result.id()) {
+            entry.history().removeTombstone(key);
         }
     }
 
-    private void remove(Group group) {
+    private void trashAndRemove(Group group) {
         moveToTrash(group);
         delta.remove(group);
     }
 
     private void moveToTrash(Group group) {
-        addToTrash(group, runs.remainsOf(group));
+        addToTrash(group, runRetention.jobSettingsForUndo(group));
     }
 
-    private void addToTrash(Group group, DeletedGroup.Remains remains) {
-        entry.history().deleted(group.key());
+    private void addToTrash(Group group, DeletedGroup.UndoState remains) {
+        entry.history().recordDeletion(group.key());
         if (group.isRenamed()) {
-            entry.history().deleted(Totals.twinOf(group.key())); // imports use the original key
+            entry.history().recordDeletion(Totals.withDefaultInstance(group.key())); // imports use the original key
         }
-        result = result.plusOne(entry.trash().add(group, remains, result.id()));
+        result = result.plusDeletedGroup(entry.trash().add(group, remains, result.id()));
     }
 
     /** Enforces the trash size limit, if the command has now deleted more than {@code deletedBefore} groups. */
-    private void makeRoomInTrash(long deletedBefore) {
+    private void enforceTrashLimit(long deletedBefore) {
         if (result.deletedGroups() > deletedBefore) {
             entry.trash().shrink();
         }

@@ -38,12 +38,12 @@ final class DistributionTypeReconciler {
         this.sequence = sequence;
     }
 
-    private @Nullable FamilyIndexEntry withOtherType(MetricFamily pushed) {
-        if (!delta.format().sharesNamesWithExports() || !pushed.type().hasSumAndCount() || pushed.metricCount() == 0) {
+    private @Nullable FamilyIndexEntry findTypeConflict(MetricFamily pushed) {
+        if (!delta.format().reconcilesDistributionTypes() || !pushed.type().hasSumAndCount() || pushed.metricCount() == 0) {
             return null;
         }
-        FamilyIndexEntry shared = delta.names().byName().get(pushed.name());
-        return shared != null && shared.type() == Distributions.otherType(pushed.type()) ? shared : null;
+        FamilyIndexEntry indexEntry = delta.nameIndex().byName().get(pushed.name());
+        return indexEntry != null && indexEntry.type() == Distributions.convertedType(pushed.type()) ? indexEntry : null;
     }
 
     List<Warning> warnings() {
@@ -54,13 +54,13 @@ final class DistributionTypeReconciler {
      * Resolves the type conflicts of a push, and returns the push to store. May convert families in other groups, which
      * the caller must roll back if the push is rejected.
      */
-    Command.Push fit(Command.Push push) throws NotAddableException {
+    Command.Push reconcile(Command.Push push) throws NotAddableException {
         List<MetricFamily> families = null;
         for (int i = 0; i < push.families().size(); i++) {
-            FamilyIndexEntry shared = withOtherType(push.families().get(i));
-            if (shared != null) {
+            FamilyIndexEntry indexEntry = findTypeConflict(push.families().get(i));
+            if (indexEntry != null) {
                 families = families == null ? new ArrayList<>(push.families()) : families;
-                families.set(i, fit(families.get(i), shared, delta.presentKey(push.key())));
+                families.set(i, reconcileFamily(families.get(i), indexEntry, delta.resolveKey(push.key())));
             }
         }
         return families == null
@@ -76,37 +76,37 @@ final class DistributionTypeReconciler {
     }
 
     /** Returns the groups that store a family. Excludes the pushed group, unless pushes to it are aggregated. */
-    private List<Group> holders(FamilyIndexEntry shared, GroupingKey pushed) {
+    private List<Group> findGroupsWithFamily(FamilyIndexEntry indexEntry, GroupingKey pushedKey) {
         List<Group> holders = new ArrayList<>();
-        entry.totals().spend(shared.holdersOf(shared.type()).size());
-        shared.holdersOf(shared.type()).forEachEntry((key, duplicates) -> {
-            if (!key.equals(pushed) || delta.aggregationOf(key).isPresent()) {
+        entry.totals().spendWork(indexEntry.groupsWithType(indexEntry.type()).size());
+        indexEntry.groupsWithType(indexEntry.type()).forEachEntry((key, duplicates) -> {
+            if (!key.equals(pushedKey) || delta.aggregationOf(key).isPresent()) {
                 holders.add(Objects.requireNonNull(delta.group(key)));
             }
         });
         return holders;
     }
 
-    private MetricFamily fit(MetricFamily pushed, FamilyIndexEntry shared, GroupingKey key) throws NotAddableException {
-        List<Group> holders = holders(shared, key);
+    private MetricFamily reconcileFamily(MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key) throws NotAddableException {
+        List<Group> holders = findGroupsWithFamily(indexEntry, key);
         boolean exportsHaveBuckets = false;
-        boolean mayConvert = true;
+        boolean canConvert = true;
         for (int i = 0; i < holders.size() && !exportsHaveBuckets; i++) {
             Group holder = holders.get(i);
-            MetricFamily held = holder.hasExports() ? decoded(holder.metrics(pushed.name())) : null;
-            exportsHaveBuckets = held != null && Distributions.hasBuckets(held);
-            mayConvert &= held != null && !Distributions.hasQuantiles(held);
+            MetricFamily stored = holder.hasExports() ? chargeForDecoding(holder.metrics(pushed.name())) : null;
+            exportsHaveBuckets = stored != null && Distributions.hasBuckets(stored);
+            canConvert &= stored != null && !Distributions.hasQuantiles(stored);
         }
-        if (exportsHaveBuckets || (!mayConvert && hasFormerSummaries(shared, key, holders))) {
-            if (Distributions.hasQuantiles(decoded(pushed))) {
+        if (exportsHaveBuckets || (!canConvert && hasConvertedSummaries(indexEntry, key, holders))) {
+            if (Distributions.hasQuantiles(chargeForDecoding(pushed))) {
                 warnings.add(new Warning(Warning.Kind.NO_QUANTILES, pushed.name()));
             }
-            return Distributions.asTheOther(pushed);
+            return Distributions.convertType(pushed);
         }
         // A conflict with another push is rejected, as in the Pushgateway.
-        if (mayConvert) {
+        if (canConvert) {
             for (Group holder : holders) {
-                convert(holder, Objects.requireNonNull(holder.families().get(pushed.name())));
+                convertStoredFamily(holder, Objects.requireNonNull(holder.families().get(pushed.name())));
             }
         }
         return pushed;
@@ -119,45 +119,45 @@ final class DistributionTypeReconciler {
      * <p>They carry no marker. A histogram is assumed to be converted if it has no buckets, and either belongs to the
      * pushed group or was stored after another group had made the name a histogram.
      */
-    private boolean hasFormerSummaries(FamilyIndexEntry shared, GroupingKey pushed, List<Group> holders)
+    private boolean hasConvertedSummaries(FamilyIndexEntry indexEntry, GroupingKey pushedKey, List<Group> holders)
             throws NotAddableException {
-        if (shared.type() != MetricType.HISTOGRAM || !delta.format().recognizesFormerSummaries()) {
+        if (indexEntry.type() != MetricType.HISTOGRAM || !delta.format().detectsConvertedSummaries()) {
             return false;
         }
-        boolean isFound = lacksBuckets(delta.family(pushed, shared.name()));
+        boolean isFound = isBucketlessHistogram(delta.family(pushedKey, indexEntry.name()));
         for (int i = 0; i < holders.size() && !isFound; i++) {
-            GroupFamily held = Objects.requireNonNull(holders.get(i).families().get(shared.name()));
-            isFound = held.heldSince() > shared.holders().get(0).since() && lacksBuckets(held);
+            GroupFamily stored = Objects.requireNonNull(holders.get(i).families().get(indexEntry.name()));
+            isFound = stored.createdSequence() > indexEntry.groupsByType().get(0).since() && isBucketlessHistogram(stored);
         }
         return isFound;
     }
 
-    private boolean lacksBuckets(@Nullable GroupFamily held) throws NotAddableException {
-        return held != null
-                && held.metadata().type() == MetricType.HISTOGRAM
-                && !Distributions.hasBuckets(decoded(held.family()));
+    private boolean isBucketlessHistogram(@Nullable GroupFamily stored) throws NotAddableException {
+        return stored != null
+                && stored.metadata().type() == MetricType.HISTOGRAM
+                && !Distributions.hasBuckets(chargeForDecoding(stored.family()));
     }
 
-    private void convert(Group holder, GroupFamily held) throws NotAddableException {
-        MetricFamily other = Distributions.asTheOther(decoded(held.family()));
-        SeriesTree series = held.tree();
+    private void convertStoredFamily(Group holder, GroupFamily stored) throws NotAddableException {
+        MetricFamily converted = Distributions.convertType(chargeForDecoding(stored.family()));
+        SeriesTree series = stored.tree();
         delta.write(
                 holder,
                 List.of(
                         series == null
-                                ? new GroupFamily(other, sequence, held.pushedAtNanos(), held.renewedNanos())
+                                ? new GroupFamily(converted, sequence, stored.pushedAtNanos(), stored.renewedNanos())
                                 : new GroupFamily(
-                                        other.metadata(),
-                                        series.withValuesOf(other),
+                                        converted.metadata(),
+                                        series.withValuesOf(converted),
                                         sequence,
-                                        held.pushedAtNanos(),
-                                        held.renewedNanos())),
+                                        stored.pushedAtNanos(),
+                                        stored.renewedNanos())),
                 List.of(),
                 sequence);
     }
 
-    private MetricFamily decoded(MetricFamily family) {
-        entry.totals().spend(family.metricCount() + family.byteCount() / BYTES_PER_STEP);
+    private MetricFamily chargeForDecoding(MetricFamily family) {
+        entry.totals().spendWork(family.metricCount() + family.byteCount() / BYTES_PER_STEP);
         return family;
     }
 }

@@ -22,37 +22,37 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
      * Returns whether the caller may push to all of the job's groups. The settings apply to the whole job, so they
      * could otherwise silence another team's alerts.
      */
-    private boolean mayPushToAll() {
+    private boolean canPushToWholeJob() {
         List<GroupingKey> keys = new ArrayList<>();
-        if (!caller.permissions().mayAll(Permission.PUSH)) {
-            entry.history().ledgers().of(key.job()).description().ifPresent(known -> keys.add(known.key()));
+        if (!caller.permissions().isAllowedForAll(Permission.PUSH)) {
+            entry.history().runCounters().forJob(key.job()).jobWideSettings().ifPresent(description -> keys.add(description.key()));
             entry.groups()
                     .byKey()
                     .visitFrom(
                             GroupingKey.ofJob(key.job()),
-                            (each, group) ->
-                                    each.job().equals(key.job()) && keys.add(each) && keys.size() < GROUPS_CHECKED_MAX);
+                            (groupKey, group) ->
+                                    groupKey.job().equals(key.job()) && keys.add(groupKey) && keys.size() < GROUPS_CHECKED_MAX);
         }
-        return keys.stream().allMatch(each -> caller.permissions().may(Permission.PUSH, each));
+        return keys.stream().allMatch(groupKey -> caller.permissions().isAllowed(Permission.PUSH, groupKey));
     }
 
     /** Stores the ping's settings. Returns an error message, or empty on success. */
-    Optional<String> store(JobSettings sent) {
-        JobSettings before = entry.history().ledgers().of(key.job()).settings();
-        JobSettings next = before.with(sent);
-        if (!next.equals(before)) {
-            if (!mayPushToAll()) {
+    Optional<String> store(JobSettings pingSettings) {
+        JobSettings current = entry.history().runCounters().forJob(key.job()).settings();
+        JobSettings updated = current.with(pingSettings);
+        if (!updated.equals(current)) {
+            if (!canPushToWholeJob()) {
                 return Optional.of(
                         "the job has groups to which this user may not push; use a job of your own, or ask for a rule");
             }
-            Optional<JobRunCounters.Description> description = Optional.of(
-                            new JobRunCounters.Description(next, key, ping.source(), entry.timeNanos()))
-                    .filter(any -> !next.equals(JobSettings.NONE));
-            if (!description.map(entry.history().ledgers()::hasRoomFor).orElse(true)) {
+            Optional<JobRunCounters.JobWideSettings> description = Optional.of(
+                            new JobRunCounters.JobWideSettings(updated, key, ping.source(), entry.timeNanos()))
+                    .filter(any -> !updated.equals(JobSettings.NONE));
+            if (!description.map(entry.history().runCounters()::hasCapacityFor).orElse(true)) {
                 return Optional.of(
                         "the labels are too long, or too many jobs have settings; withdraw some with schedule=none, or write a rule");
             }
-            entry.history().changeLedger(key.job(), ledger -> ledger.with(description));
+            entry.history().updateRunCounters(key.job(), counters -> counters.with(description));
         }
         return Optional.empty();
     }

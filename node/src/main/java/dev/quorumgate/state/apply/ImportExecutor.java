@@ -29,7 +29,7 @@ final class ImportExecutor {
     private final Caller caller;
     private final GroupsDelta delta;
     private final Command.Push push;
-    private final Command.Times times;
+    private final Command.ImportMetadata times;
     private final @Nullable Group group;
 
     /** The {@link ImportedKeys.Entry#sequence} of the group's previous import, or 0 if there was none. */
@@ -40,30 +40,30 @@ final class ImportExecutor {
         this.caller = caller;
         this.delta = entry.groups();
         this.push = push;
-        this.times = push.imported().orElseThrow().notAfter(entry.timeNanos());
-        this.group = delta.group(delta.presentKey(push.key()));
-        this.earlierImport = entry.history().importOf(push.key()).sequence();
+        this.times = push.imported().orElseThrow().withTimesCappedAt(entry.timeNanos());
+        this.group = delta.group(delta.resolveKey(push.key()));
+        this.earlierImport = entry.history().findImportRecord(push.key()).sequence();
     }
 
     Outcome apply() {
-        Optional<Hint> effect = effect();
-        long stored = earlierImport;
+        Optional<Hint> effect = determineEffect();
+        long importSequence = earlierImport;
         Outcome outcome = Outcome.ACCEPTED;
         if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
             Refusal refusal = new PushWriter(entry).write(push, true, caller.sequence());
-            outcome = refusal == null ? outcome : refusal.ofPushAt(0);
-            stored = ImportedKeys.Entry.ADDED;
+            outcome = refusal == null ? outcome : refusal.toOutcome(0);
+            importSequence = ImportedKeys.Entry.ADDED;
         } else if (effect.isEmpty()
                 || effect.get() == Hint.OwnTotals.REPLACED
                 || effect.get() == Hint.OwnTotals.APART) {
-            outcome = new PushExecutor(entry, caller).one(push);
-            stored = caller.sequence();
+            outcome = new PushExecutor(entry, caller).applyPush(push);
+            importSequence = caller.sequence();
         }
         if (!(outcome instanceof Outcome.Accepted)) {
             return outcome;
         }
         if (entry.format().tracksImports()) {
-            entry.history().imported(push.key(), stored);
+            entry.history().recordImport(push.key(), importSequence);
         }
         return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
     }
@@ -72,17 +72,17 @@ final class ImportExecutor {
      * Returns a hint that explains why the import is skipped or how it affects totals, or empty if the import is simply
      * stored.
      */
-    private Optional<Hint> effect() {
+    private Optional<Hint> determineEffect() {
         boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
         if (!entry.format().tracksImports()) {
             return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
         }
-        if (group != null && isSame(group)) {
+        if (group != null && isAlreadyImported(group)) {
             return Optional.of(new Hint.Unchanged());
         }
         boolean isDeleted =
                 entry.history().deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
-        if (entry.totals().keyFor(push.key()).filter(this::meetsTotals).isPresent()) {
+        if (entry.totals().resolveTotalsKey(push.key()).filter(this::overlapsLocalTotals).isPresent()) {
             return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
         }
         if (isPushedSince) {
@@ -98,7 +98,7 @@ return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.A
     }
 
     private boolean hasDroppedLabel() {
-        Set<String> dropped = delta.tooLong(push.key()).isPresent()
+        Set<String> dropped = delta.checkKeyLength(push.key()).isPresent()
                 ? Set.of()
                 : delta.aggregationOf(push.key())
                         .map(Aggregation::droppedLabels)
@@ -107,7 +107,7 @@ return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.A
             return false;
         }
         for (MetricFamily family : push.families()) {
-            entry.work().spendExcused(family.metricCount(), 4 * family.byteCount());
+            entry.workMeter().spendExempt(family.metricCount(), 4 * family.byteCount());
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                 if (metric.labels().stream()
                         .anyMatch(label ->
@@ -120,8 +120,8 @@ return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.A
     }
 
     /** Returns whether the imported counts are already mixed with locally pushed counts, or will be. */
-    private boolean meetsTotals(GroupingKey keyOfTotals) {
-        if (!keyOfTotals.equals(delta.presentKey(push.key()))
+    private boolean overlapsLocalTotals(GroupingKey keyOfTotals) {
+        if (!keyOfTotals.equals(delta.resolveKey(push.key()))
                 && (times.addsToTotals() || earlierImport == ImportedKeys.Entry.ADDED)) {
             return true;
         }
@@ -142,18 +142,18 @@ return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.A
      * Returns whether the group already has the imported metrics and timestamps. Comparing timestamps is not enough,
      * because an earlier import may have lacked some metrics.
      */
-    private boolean isSame(Group group) {
+    private boolean isAlreadyImported(Group group) {
         List<MetricFamily> pushed =
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
         // The source gateway reports its timestamps only with the precision of a gauge.
         if (group.isExpired()
-                || TimeFamilies.seconds(group.pushTimeNanos()) != TimeFamilies.seconds(times.pushedAtNanos())
-                || TimeFamilies.seconds(group.failure().timeNanos()) < TimeFamilies.seconds(times.failedAtNanos())
+                || TimeFamilies.toSeconds(group.pushTimeNanos()) != TimeFamilies.toSeconds(times.pushedAtNanos())
+                || TimeFamilies.toSeconds(group.failure().timeNanos()) < TimeFamilies.toSeconds(times.failedAtNanos())
                 || group.families().size() != pushed.size()) {
             return false;
         }
-        entry.work().spendExcused(pushed.size(), group.families().workToUnpack());
-        pushed.forEach(family -> entry.work().spendExcused(0, family.byteCount()));
-        return group.families().all().stream().map(GroupFamily::family).toList().equals(pushed);
+        entry.workMeter().spendExempt(pushed.size(), group.families().workToUnpack());
+        pushed.forEach(family -> entry.workMeter().spendExempt(0, family.byteCount()));
+        return group.families().toList().stream().map(GroupFamily::family).toList().equals(pushed);
     }
 }

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Migrates a state view to the log format in which {@linkplain EntryFormat#fitsKeysToSeries every series has its
+ * Migrates a state view to the log format in which {@linkplain EntryFormat#enforcesGroupingLabels every series has its
  * grouping labels}. Under earlier formats, duplicate detection misses series that contradict their grouping key, so a
  * replica's name index depends on when it loaded its store. After the migration, all replicas have the same index.
  *
@@ -48,38 +48,38 @@ final class KeyRepair {
      * Returns the view to apply the batch to: a repaired copy if the batch triggers the migration, or else
      * {@code view}.
      */
-    static StateView ifNeeded(StateView view, Batch batch) {
-        return EntryFormat.of(view, batch).repairs(view) ? new KeyRepair(new EntryContext(view, batch)).run() : view;
+    static StateView repairIfNeeded(StateView view, Batch batch) {
+        return EntryFormat.of(view, batch).needsKeyRepair(view) ? new KeyRepair(new EntryContext(view, batch)).run() : view;
     }
 
     private StateView run() {
         delta.byKey().forEachEntry((key, group) -> {
-            if (key.labels().stream().anyMatch(Totals::mayBeLacking)) {
-                group.familyNames().forEach(name -> repair(key, name));
+            if (key.labels().stream().anyMatch(Totals::canBeMissingFromSeries)) {
+                group.familyNames().forEach(name -> repairFamily(key, name));
             }
         });
-        delta.names().byName().forEachEntry((name, named) -> {
-            if (repaired.containsKey(name) || named.hasCountedDuplicates()) {
-                delta.names().recount(name);
+        delta.nameIndex().byName().forEachEntry((name, indexEntry) -> {
+            if (repaired.containsKey(name) || indexEntry.hasNonZeroDuplicateCount()) {
+                delta.nameIndex().recountDuplicates(name);
             }
         });
-        repaired.forEach((name, keys) -> keys.forEach(key -> mergeDuplicates(delta.presentKey(key), name)));
-        return entry.finish();
+        repaired.forEach((name, keys) -> keys.forEach(key -> mergeDuplicates(delta.resolveKey(key), name)));
+        return entry.buildView();
     }
 
-    private void repair(GroupingKey key, String name) {
-        GroupingKey current = delta.presentKey(key);
-        GroupFamily held = Objects.requireNonNull(delta.family(current, name));
-        GroupingKey fitting = totals.fitKey(current, List.of(held.family()));
-        if (!fitting.equals(key)) {
-            repaired.computeIfAbsent(name, any -> new TreeSet<>()).add(fitting);
+    private void repairFamily(GroupingKey key, String name) {
+        GroupingKey current = delta.resolveKey(key);
+        GroupFamily stored = Objects.requireNonNull(delta.family(current, name));
+        GroupingKey repairedKey = totals.adjustKeyToSeries(current, List.of(stored.family()));
+        if (!repairedKey.equals(key)) {
+            repaired.computeIfAbsent(name, any -> new TreeSet<>()).add(repairedKey);
         }
         Group source = delta.group(current);
-        if (source != null && !fitting.equals(current)) {
+        if (source != null && !repairedKey.equals(current)) {
             // The group was not renamed, because its key has an le label, or because unchecked pushes have already
             // created a group with the new key.
             delta.write(source, List.of(), List.of(name), entry.advanceSequence(1));
-            add(held, source, fitting, Aggregation.DEFAULT);
+            addToGroup(stored, source, repairedKey, Aggregation.DEFAULT);
         }
     }
 
@@ -88,50 +88,50 @@ final class KeyRepair {
      * Otherwise, one of the two families would be hidden from scrapes entirely, and all pushes to it would be rejected.
      */
     private void mergeDuplicates(GroupingKey key, String name) {
-        GroupFamily held = delta.family(key, name);
-        List<GroupingKey> others = held == null ? List.of() : delta.names().duplicatesOf(key, held);
-        if (held == null || others.isEmpty()) {
+        GroupFamily stored = delta.family(key, name);
+        List<GroupingKey> otherKeys = stored == null ? List.of() : delta.nameIndex().findDuplicates(key, stored);
+        if (stored == null || otherKeys.isEmpty()) {
             return;
         }
         Group source = Objects.requireNonNull(delta.group(key));
-        SeriesTree left = totals.seriesOf(held);
-        for (GroupingKey other : others) {
-            SeriesTree shared =
-                    left.among(Objects.requireNonNull(delta.family(other, name)).family(), totals::spend);
-            if (shared.size() > 0) {
-                left = left.without(shared, totals::spend);
-                delta.aggregationOfTotals(other)
+        SeriesTree remaining = totals.toSeriesTree(stored);
+        for (GroupingKey otherKey : otherKeys) {
+            SeriesTree duplicates =
+                    remaining.intersect(Objects.requireNonNull(delta.family(otherKey, name)).family(), totals::spendWork);
+            if (duplicates.size() > 0) {
+                remaining = remaining.without(duplicates, totals::spendWork);
+                delta.aggregationOfTotals(otherKey)
                         .ifPresentOrElse(
-                                rule -> add(held.with(shared), source, other, rule),
-                                () -> moveToTrash(held.with(shared), source));
+                                rule -> addToGroup(stored.with(duplicates), source, otherKey, rule),
+                                () -> moveToTrash(stored.with(duplicates), source));
             }
         }
-        if (left.size() == 0) {
+        if (remaining.size() == 0) {
             delta.write(source, List.of(), List.of(name), entry.advanceSequence(1));
         } else {
-            delta.write(source, List.of(totals.compact(held.with(left))), List.of(), entry.advanceSequence(1));
+            delta.write(source, List.of(totals.compact(stored.with(remaining))), List.of(), entry.advanceSequence(1));
         }
     }
 
-    private void add(GroupFamily series, Group source, GroupingKey target, Aggregation rule) {
-        GroupFamily present = delta.family(target, series.name());
+    private void addToGroup(GroupFamily series, Group source, GroupingKey target, Aggregation rule) {
+        GroupFamily current = delta.family(target, series.name());
         try {
-            GroupFamily sum = present == null
+            GroupFamily sum = current == null
                     ? series
                     : totals.add(
-                            present,
-                            Increment.of(series.family().joined(), rule),
+                            current,
+                            Increment.of(series.family().mergeChunks(), rule),
                             Increment.Origin.TOTALS,
                             warning -> {});
             long sequence = entry.advanceSequence(1);
-            delta.write(delta.heirOf(source, target, sequence), List.of(sum), List.of(), sequence);
+            delta.write(delta.prepareMoveTarget(source, target, sequence), List.of(sum), List.of(), sequence);
         } catch (NotAddableException e) {
             moveToTrash(series, source);
         }
     }
 
     private void moveToTrash(GroupFamily series, Group source) {
-        Group part = source.with(GroupFamilies.of(List.of(series)));
-        entry.trash().addSeries(new DeletedGroup(part, entry.advanceSequence(1), entry.timeNanos()));
+        Group partialGroup = source.with(GroupFamilies.of(List.of(series)));
+        entry.trash().addSeries(new DeletedGroup(partialGroup, entry.advanceSequence(1), entry.timeNanos()));
     }
 }

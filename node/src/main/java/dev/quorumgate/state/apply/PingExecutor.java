@@ -36,140 +36,140 @@ final class PingExecutor {
     private final GroupsDelta delta;
     private final Command.Ping ping;
     private final GroupingKey key;
-    private final Map<RunFamilies, Double> values = new EnumMap<>(RunFamilies.class);
+    private final Map<RunFamilies, Double> gaugeValues = new EnumMap<>(RunFamilies.class);
 
     PingExecutor(EntryContext entry, Caller caller, Command.Ping ping) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
         this.ping = ping;
-        this.key = entry.totals().targetOf(ping.key());
+        this.key = entry.totals().resolveTargetKey(ping.key());
     }
 
     Outcome apply() {
-        Optional<String> tooLong = delta.tooLong(key);
-        if (tooLong.isPresent()) {
-            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        Optional<String> lengthError = delta.checkKeyLength(key);
+        if (lengthError.isPresent()) {
+            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, lengthError.get(), 0);
         }
-        Group present = delta.groupOrEmpty(key, caller.sequence());
-        Group old = present.toBuilder()
-                .runs(entry.history().runsOf(present))
-                .pace(entry.history().paceOf(present))
+        Group current = delta.groupOrEmpty(key, caller.sequence());
+        Group previous = current.toBuilder()
+                .runs(entry.history().runsOf(current))
+                .runIntervals(entry.history().runIntervalsOf(current))
                 .build();
-        PingHistory pings = old.runs().pings();
-        String host = entry.format().keepsHosts() ? ping.host() : "";
+        PingHistory pings = previous.runs().pings();
+        String host = entry.format().supportsRunHosts() ? ping.host() : "";
         PingHistory.Start start = new PingHistory.Start(entry.timeNanos(), ping.runId(), host);
         Run end = ping.signal() == Command.Signal.FAIL
                 ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, "", ping.source())
                 : new Run(Run.Kind.EXITED, entry.timeNanos(), 0, ping.runId(), ping.exitCode(), "", ping.source());
-        boolean repeats = ping.signal().isEnd()
-                ? pings.repeats(end)
-                : ping.signal() == Command.Signal.START && pings.repeats(start);
-        if (repeats
-                && !(entry.format().noticesReusedRunIds()
-                        && pings.reusesId(end, ping.signal().isEnd()))) {
+        boolean isRetry = ping.signal().isRunEnd()
+                ? pings.isDuplicate(end)
+                : ping.signal() == Command.Signal.START && pings.isDuplicate(start);
+        if (isRetry
+                && !(entry.format().detectsReusedRunIds()
+                        && pings.isRunIdReused(end, ping.signal().isRunEnd()))) {
             return Outcome.ACCEPTED;
         }
         RunHistory runs = switch (ping.signal()) {
             case START -> {
-                values.put(RunFamilies.START, TimeFamilies.seconds(entry.timeNanos()));
-                yield old.runs().with(pings.releasing(start.id()).started(start).logged(ping.output()));
+                gaugeValues.put(RunFamilies.START, TimeFamilies.toSeconds(entry.timeNanos()));
+                yield previous.runs().with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
             }
-            case LOG -> old.runs().with(pings.logged(ping.output()));
-            case EXIT, FAIL -> ended(old.runs(), end.on(host));
+            case LOG -> previous.runs().with(pings.appendLog(ping.output()));
+            case EXIT, FAIL -> recordRunEnd(previous.runs(), end.withHost(host));
         };
-        Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).change(key, () -> write(old, runs));
+        Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).applyOrRollBack(key, () -> writeRunGauges(previous, runs));
         Group stored = delta.group(key);
         if (stored == null) {
-            entry.runs()
-                    .refused(
+            entry.runRecorder()
+                    .recordRefusal(
                             key,
                             Run.ofPush(Run.Kind.PING_REFUSED, entry.timeNanos(), 0, "", ping.source()),
                             caller.userNames());
-            return Objects.requireNonNull(refusal).ofPushAt(0);
+            return Objects.requireNonNull(refusal).toOutcome(0);
         }
-        return record(stored, runs, refusal);
+        return recordRunAndSettings(stored, runs, refusal);
     }
 
     /** Stores the run history and the ping settings, and returns the ping's outcome. */
-    private Outcome record(Group stored, RunHistory runs, @Nullable Refusal refusal) {
-        JobSettings sent = entry.format().keepsSettingsInGroups()
+    private Outcome recordRunAndSettings(Group stored, RunHistory runs, @Nullable Refusal refusal) {
+        JobSettings settings = entry.format().supportsGroupPingSettings()
                 ? ping.settings()
                 : ping.settings().withRunLabels(Optional.empty());
-        RunHistory next = runs;
+        RunHistory updated = runs;
         Optional<String> error = Optional.of(ping.error())
-                .filter(text -> !text.isEmpty() && entry.format().keepsLedgers());
-        if (!sent.equals(JobSettings.NONE) && entry.format().keepsLedgers()) {
-            next = runs.without(Warning.Kind.SETTINGS);
-            if (!entry.format().keepsSettingsInGroups()) {
-                Optional<String> ofParser = error;
+                .filter(message -> !message.isEmpty() && entry.format().supportsRunCounters());
+        if (!settings.equals(JobSettings.NONE) && entry.format().supportsRunCounters()) {
+            updated = runs.without(Warning.Kind.SETTINGS);
+            if (!entry.format().supportsGroupPingSettings()) {
+                Optional<String> parseError = error;
                 error = new Format8Settings(entry, caller, ping, key)
-                        .store(sent)
-                        .or(() -> ofParser);
-            } else if (mayPushToCheck(sent)) {
-                next = next.with(
-                        Optional.of(PingSettings.after(runs.stated(), sent, ping.source(), entry.timeNanos())));
+                        .store(settings)
+                        .or(() -> parseError);
+            } else if (canPushToWholeCheck(settings)) {
+                updated = updated.with(
+                        Optional.of(PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
             } else {
                 error = Optional.of("run_labels would join groups to which this user may not push");
             }
         }
-        List<Warning> warnings = error.map(text -> new Warning(Warning.Kind.SETTINGS, text)).stream()
+        List<Warning> warnings = error.map(message -> new Warning(Warning.Kind.SETTINGS, message)).stream()
                 .toList();
         // The run counts even if its gauges are rejected.
-        entry.runs().counter().pinged(key, next, ping);
-        delta.setRuns(stored, next.warned(warnings, entry.timeNanos()));
-        entry.history().pinged(key, ping.signal().isEnd());
+        entry.runRecorder().runCounter().recordPing(key, updated, ping);
+        delta.setRuns(stored, updated.withWarnings(warnings, entry.timeNanos()));
+        entry.history().recordPing(key, ping.signal().isRunEnd());
         return refusal != null
-                ? refusal.ofPushAt(0)
+                ? refusal.toOutcome(0)
                 : new Outcome.Accepted(
-                        0, warnings.stream().findFirst().map(warning -> new Hint.Treatment(warning.text())));
+                        0, warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(warning.formatMessage())));
     }
 
     /**
      * Returns whether the caller may push to every group that {@code run_labels} would merge into one check. Otherwise,
      * a team could merge its check with another team's, and clear that team's failures.
      */
-    private boolean mayPushToCheck(JobSettings sent) {
-        List<String> runLabels = sent.runLabels().orElse(List.of());
+    private boolean canPushToWholeCheck(JobSettings settings) {
+        List<String> runLabels = settings.runLabels().orElse(List.of());
         return runLabels.isEmpty()
                 || caller.permissions().selectors(Permission.PUSH).stream()
                         .anyMatch(grant ->
                                 grant.matchers().stream().noneMatch(matcher -> runLabels.contains(matcher.name()))
-                                        && delta.matching().matches(grant, ping.key()));
+                                        && delta.matcher().matches(grant, ping.key()));
     }
 
-    private RunHistory ended(RunHistory runs, Run end) {
-        PingHistory pings = runs.pings().ended(end, ping.output());
-        pings.last()
+    private RunHistory recordRunEnd(RunHistory runs, Run end) {
+        PingHistory pings = runs.pings().withEnd(end, ping.output());
+        pings.lastFinishedRun()
                 .flatMap(Run::duration)
-                .ifPresent(duration -> values.put(RunFamilies.DURATION, TimeFamilies.seconds(duration.toNanos())));
-        values.put(RunFamilies.END, TimeFamilies.seconds(entry.timeNanos()));
-        values.put(RunFamilies.EXIT_CODE, end.value());
+                .ifPresent(duration -> gaugeValues.put(RunFamilies.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
+        gaugeValues.put(RunFamilies.END, TimeFamilies.toSeconds(entry.timeNanos()));
+        gaugeValues.put(RunFamilies.EXIT_CODE, end.value());
         if (!end.isFailure()) {
-            values.put(RunFamilies.SUCCESS, TimeFamilies.seconds(entry.timeNanos()));
+            gaugeValues.put(RunFamilies.SUCCESS, TimeFamilies.toSeconds(entry.timeNanos()));
         }
-        return entry.runs().counted(key, runs.with(pings));
+        return entry.runRecorder().updateRunTimes(key, runs.with(pings));
     }
 
-    private void write(Group old, RunHistory runs) {
+    private void writeRunGauges(Group previous, RunHistory runs) {
         List<GroupFamily> written = new ArrayList<>();
-        values.forEach((family, value) -> written.add(
-                new GroupFamily(family.of(key, value), caller.sequence(), entry.timeNanos(), delta.renewal())));
+        gaugeValues.forEach((family, value) -> written.add(
+                new GroupFamily(family.createGauge(key, value), caller.sequence(), entry.timeNanos(), delta.renewalNanos())));
         String duration = RunFamilies.DURATION.metricName();
-        boolean losesDuration = ping.signal().isEnd()
-                && !values.containsKey(RunFamilies.DURATION)
-                && old.families().get(duration) != null;
+        boolean losesDuration = ping.signal().isRunEnd()
+                && !gaugeValues.containsKey(RunFamilies.DURATION)
+                && previous.families().get(duration) != null;
         boolean isPush = entry.format().failedPingsKeepPushTime()
-                ? values.containsKey(RunFamilies.SUCCESS)
-                : ping.signal().isEnd();
+                ? gaugeValues.containsKey(RunFamilies.SUCCESS)
+                : ping.signal().isRunEnd();
         // A success counts as a push, but must not hide that the last metrics push was rejected.
-        long pushTimeNanos = isPush && old.isLastPushSuccessful() ? entry.timeNanos() : old.pushTimeNanos();
-        Group next = old.toBuilder()
-                .pushed(caller.sequence(), pushTimeNanos)
-                .renewed(delta.rules().renewal())
+        long pushTimeNanos = isPush && previous.isLastPushSuccessful() ? entry.timeNanos() : previous.pushTimeNanos();
+        Group updated = previous.toBuilder()
+                .recordPush(caller.sequence(), pushTimeNanos)
+                .renewedNanos(delta.rules().renewalTimeNanos())
                 .runs(runs)
-                .pace(ping.signal().isEnd() ? old.pace().ran(entry.timeNanos()) : old.pace())
+                .runIntervals(ping.signal().isRunEnd() ? previous.runIntervals().withRun(entry.timeNanos()) : previous.runIntervals())
                 .build();
-        delta.write(next, written, losesDuration ? List.of(duration) : List.of(), caller.sequence());
+        delta.write(updated, written, losesDuration ? List.of(duration) : List.of(), caller.sequence());
     }
 }

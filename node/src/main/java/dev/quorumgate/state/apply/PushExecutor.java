@@ -38,14 +38,14 @@ final class PushExecutor {
         this.delta = entry.groups();
     }
 
-    Outcome one(Command.Push push) {
-        Outcome outcome = all(List.of(push), caller.sequence());
+    Outcome applyPush(Command.Push push) {
+        Outcome outcome = applyAtomically(List.of(push), caller.sequence());
         if (!outcome.equals(Outcome.ACCEPTED) || push.scope() != Command.Scope.GROUP) {
             return outcome;
         }
         return Optional.ofNullable(delta.group(push.key()))
-                .flatMap(group -> group.sources().otherHost())
-                .filter(any -> !addsUp(push))
+                .flatMap(group -> group.sources().competingHost())
+                .filter(any -> !isAggregated(push))
                 .<Outcome>map(host -> new Outcome.Accepted(0, Optional.of(new Hint.AlternatingSources(host))))
                 .orElse(outcome);
     }
@@ -54,39 +54,39 @@ final class PushExecutor {
      * Applies a multi-group push. Each push gets its own sequence number, because the order within the command also
      * determines which data came first.
      */
-    Outcome several(List<Command.Push> pushes) {
-        Outcome outcome = all(pushes, caller.sequence() + 1);
+    Outcome applyMultiPush(List<Command.Push> pushes) {
+        Outcome outcome = applyAtomically(pushes, caller.sequence() + 1);
         entry.advanceSequence(outcome instanceof Outcome.Rejected rejected ? rejected.position() + 1 : pushes.size());
         return outcome;
     }
 
     /** Applies all the pushes, or none of them if any is rejected. */
-    private Outcome all(List<Command.Push> pushes, long firstSequence) {
-        Optional<UUID> id = caller.idempotencyKey().map(key -> IdempotencyKeys.idOf(key, pushes));
+    private Outcome applyAtomically(List<Command.Push> pushes, long firstSequence) {
+        Optional<UUID> id = caller.idempotencyKey().map(key -> IdempotencyKeys.deriveRequestId(key, pushes));
         // Once its aggregation rule is removed, a push replaces the group even if its key was used before.
-        Optional<IdempotencyKeys.Use> earlier = id.flatMap(entry.history()::use)
-                .filter(use -> !entry.format().keysNeedASum() || pushes.stream().anyMatch(this::addsUp));
-        if (earlier.isPresent()) {
-            return earlier.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
+        Optional<IdempotencyKeys.AcceptedRequest> earlierUse = id.flatMap(entry.history()::findIdempotencyKey)
+                .filter(use -> !entry.format().dedupesOnlyAggregatedPushes() || pushes.stream().anyMatch(this::isAggregated));
+        if (earlierUse.isPresent()) {
+            return earlierUse.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
         PushWriter writer = new PushWriter(entry);
-        GroupsDelta.Savepoint before = delta.savepoint();
+        GroupsDelta.Savepoint savepoint = delta.savepoint();
         for (int i = 0; i < pushes.size(); i++) {
             Command.Push push = pushes.get(i);
             Refusal refusal = writer.write(push, push.imported().isEmpty(), firstSequence + i);
             if (refusal != null) {
-                delta.restore(before);
-                return refuse(push, refusal, i, firstSequence + i);
+                delta.rollBackTo(savepoint);
+                return reject(push, refusal, i, firstSequence + i);
             }
         }
         for (int i = 0; i < pushes.size(); i++) {
             if (pushes.get(i).imported().isEmpty()) {
-                entry.runs().pushed(pushes.get(i), writer.changedBy(i));
+                entry.runRecorder().recordPush(pushes.get(i), writer.changedKeyAt(i));
             }
         }
-        if (id.isPresent() && writer.hasAdded()) {
+        if (id.isPresent() && writer.hasAggregated()) {
             entry.history()
-                    .used(new IdempotencyKeys.Use(
+                    .recordIdempotencyKey(new IdempotencyKeys.AcceptedRequest(
                             id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, entry.timeNanos()));
         }
         return writer.hint().isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, writer.hint());
@@ -96,43 +96,43 @@ final class PushExecutor {
      * Returns whether a rule aggregates this push. Imports are excluded, because they already contain totals and may be
      * retried.
      */
-    private boolean addsUp(Command.Push push) {
+    private boolean isAggregated(Command.Push push) {
         return push.imported().isEmpty() && delta.aggregationOf(push.key()).isPresent();
     }
 
-    private Outcome refuse(Command.Push push, Refusal refusal, int position, long sequence) {
+    private Outcome reject(Command.Push push, Refusal refusal, int position, long sequence) {
         // A failure time would fill the store further after a limit error, and would blame a job that has not pushed
         // after a failed import.
         boolean isImport = push.imported().isPresent() && entry.format().tracksImports();
         if (!isImport
                 && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
-            fail(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
+            recordFailure(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
         }
-        return refusal.ofPushAt(position);
+        return refusal.toOutcome(position);
     }
 
     /**
      * Sets the group's failure time. As in the Pushgateway, a missing group is created, unless limits apply: clients
      * whose pushes all fail must not use up other clients' capacity.
      */
-    void fail(Command.RecordFailure command, long sequence) {
-        GroupingKey key = entry.totals().targetOf(command.key());
+    void recordFailure(Command.RecordFailure command, long sequence) {
+        GroupingKey key = entry.totals().resolveTargetKey(command.key());
         Group.Failure failure = new Group.Failure(entry.timeNanos(), command.reason(), command.source());
         if (delta.group(key) != null) {
-            delta.fail(key, failure, sequence);
+            delta.recordFailure(key, failure, sequence);
             return;
         }
         Rules rules = delta.rules().document();
         if (!command.limits().equals(StoreLimits.UNLIMITED)
-                || delta.tooLong(key).isPresent()
-                || rules.limits(key, delta.matching())) {
+                || delta.checkKeyLength(key).isPresent()
+                || rules.hasLimitsFor(key, delta.matcher())) {
             return;
         }
-        GroupsDelta.Savepoint before = delta.savepoint();
-        delta.fail(key, failure, sequence);
+        GroupsDelta.Savepoint savepoint = delta.savepoint();
+        delta.recordFailure(key, failure, sequence);
         // An equivalent key ({job="a"} versus {job="a",instance=""}) may already expose the same two timestamp gauges.
-        if (!delta.names().unexposed().isEmpty()) {
-            delta.restore(before);
+        if (!delta.nameIndex().unexposedFamilies().isEmpty()) {
+            delta.rollBackTo(savepoint);
         }
     }
 }

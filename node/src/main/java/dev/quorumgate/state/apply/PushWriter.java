@@ -32,8 +32,8 @@ final class PushWriter {
     private final EntryContext entry;
     private final GroupsDelta delta;
     private final Totals totals;
-    private final List<GroupingKey> changed = new ArrayList<>();
-    private boolean hasAdded;
+    private final List<GroupingKey> changedKeys = new ArrayList<>();
+    private boolean hasAggregated;
     private Optional<Hint> hint = Optional.empty();
 
     PushWriter(EntryContext entry) {
@@ -46,12 +46,12 @@ final class PushWriter {
      * Returns the key of the group that the push at this position changed. It differs from the pushed key if
      * aggregation dropped labels.
      */
-    GroupingKey changedBy(int position) {
-        return delta.presentKey(changed.get(position));
+    GroupingKey changedKeyAt(int position) {
+        return delta.resolveKey(changedKeys.get(position));
     }
 
-    boolean hasAdded() {
-        return hasAdded;
+    boolean hasAggregated() {
+        return hasAggregated;
     }
 
     /** Returns the first client hint that any of the written pushes produced. */
@@ -62,44 +62,44 @@ final class PushWriter {
     /**
      * Writes one push. Returns the reason if the push is rejected, or null on success.
      *
-     * @param mayAdd false to replace the stored metrics even if an aggregation rule applies
+     * @param canAggregate false to replace the stored metrics even if an aggregation rule applies
      */
     @Nullable
-    Refusal write(Command.Push push, boolean mayAdd, long sequence) {
-        Optional<String> tooLong = delta.tooLong(push.key());
-        if (tooLong.isPresent()) {
-            return new Refusal(Outcome.Cause.TOO_LARGE, tooLong.get());
+    Refusal write(Command.Push push, boolean canAggregate, long sequence) {
+        Optional<String> lengthError = delta.checkKeyLength(push.key());
+        if (lengthError.isPresent()) {
+            return new Refusal(Outcome.Cause.TOO_LARGE, lengthError.get());
         }
         try {
-            Optional<Aggregation> aggregation = mayAdd ? aggregationOf(push) : Optional.empty();
-            push.families().forEach(family -> entry.work().allowFor(family, aggregation.isPresent()));
-            if (!changed.isEmpty()) {
-                entry.work().beginFurtherGroup();
+            Optional<Aggregation> aggregation = canAggregate ? aggregationOf(push) : Optional.empty();
+            push.families().forEach(family -> entry.workMeter().raiseLimitFor(family, aggregation.isPresent()));
+            if (!changedKeys.isEmpty()) {
+                entry.workMeter().beginNextAtomicGroup();
             }
-            DistributionTypeReconciler names = new DistributionTypeReconciler(entry, sequence);
-            Refusal refusal = write(push.imported().isEmpty() ? names.fit(push) : push, aggregation, sequence);
-            if (refusal == null && !names.warnings().isEmpty()) {
+            DistributionTypeReconciler reconciler = new DistributionTypeReconciler(entry, sequence);
+            Refusal refusal = write(push.imported().isEmpty() ? reconciler.reconcile(push) : push, aggregation, sequence);
+            if (refusal == null && !reconciler.warnings().isEmpty()) {
                 hint = hint.or(() ->
-                        Optional.of(new Hint.Treatment(names.warnings().get(0).text())));
-                entry.runs().warned(changedBy(changed.size() - 1), names.warnings());
+                        Optional.of(new Hint.MetricNotice(reconciler.warnings().get(0).formatMessage())));
+                entry.runRecorder().recordWarnings(changedKeyAt(changedKeys.size() - 1), reconciler.warnings());
             }
             return refusal;
         } catch (NotAddableException e) {
-            return Refusal.because(e);
-        } catch (EntryWorkMeter.ExceededException e) {
-            return Refusal.because(e, entry.work());
+            return Refusal.from(e);
+        } catch (EntryWorkMeter.LimitExceededException e) {
+            return Refusal.from(e, entry.workMeter());
         }
     }
 
     private @Nullable Refusal write(Command.Push push, Optional<Aggregation> aggregation, long sequence)
             throws NotAddableException {
         if (aggregation.isPresent()) {
-            hasAdded = true;
-            return entry.format().addsBySeries()
-                    ? add(push, aggregation.get(), sequence)
-                    : addAsInFormat6(push, aggregation.get(), sequence);
+            hasAggregated = true;
+            return entry.format().aggregatesPerSeries()
+                    ? aggregate(push, aggregation.get(), sequence)
+                    : aggregateInFormat6(push, aggregation.get(), sequence);
         }
-        changed.add(push.key());
+        changedKeys.add(push.key());
         return new PushTransaction(entry, push, sequence).apply();
     }
 
@@ -111,39 +111,39 @@ final class PushWriter {
         return push.imported().isPresent() ? delta.aggregationOfTotals(push.key()) : delta.aggregationOf(push.key());
     }
 
-    private @Nullable Refusal add(Command.Push push, Aggregation aggregation, long sequence)
+    private @Nullable Refusal aggregate(Command.Push push, Aggregation aggregation, long sequence)
             throws NotAddableException {
-        GroupingKey ofTotals = totals.keyFor(push.key(), aggregation);
-        Increments increments = totals.incrementsOf(ofTotals, push.families(), aggregation);
-        GroupingKey key = totals.fitKey(
-                ofTotals, increments.all().stream().map(Increment::family).toList());
+        GroupingKey totalsKey = totals.resolveTotalsKey(push.key(), aggregation);
+        Increments increments = totals.toIncrements(totalsKey, push.families(), aggregation);
+        GroupingKey key = totals.adjustKeyToSeries(
+                totalsKey, increments.sortedByName().stream().map(Increment::family).toList());
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
         List<Warning> warnings = new ArrayList<>();
-        for (Increment increment : increments.all()) {
+        for (Increment increment : increments.sortedByName()) {
             written.add(totals.add(delta.family(key, increment.family().name()), increment, origin, warnings::add));
         }
         hint = hint.or(() -> increments
                 .hint()
-                .or(() -> warnings.stream().findFirst().map(Warning::text))
-                .map(Hint.Treatment::new));
-        Refusal refusal = ofTotals(
+                .or(() -> warnings.stream().findFirst().map(Warning::formatMessage))
+                .map(Hint.MetricNotice::new));
+        Refusal refusal = newTotalsTransaction(
                         push, key, written.stream().map(GroupFamily::family).toList(), sequence)
                 .apply(written);
         if (refusal == null) {
-            entry.runs().warned(delta.presentKey(key), warnings);
+            entry.runRecorder().recordWarnings(delta.resolveKey(key), warnings);
         }
         return refusal;
     }
 
-    private @Nullable Refusal addAsInFormat6(Command.Push push, Aggregation aggregation, long sequence)
+    private @Nullable Refusal aggregateInFormat6(Command.Push push, Aggregation aggregation, long sequence)
             throws NotAddableException {
         Function<String, Optional<MetricFamily>> stored =
                 name -> Optional.ofNullable(delta.family(push.key(), name)).map(GroupFamily::family);
-        return ofTotals(
+        return newTotalsTransaction(
                         push,
                         push.key(),
-                        LegacySums.add(aggregation, push.families(), stored, entry.timeNanos()),
+                        LegacySums.addToTotals(aggregation, push.families(), stored, entry.timeNanos()),
                         sequence)
                 .apply();
     }
@@ -152,8 +152,8 @@ final class PushWriter {
      * Creates the transaction that stores new totals. It always has POST semantics, because client libraries default to
      * PUT, which must not remove other senders' metrics.
      */
-    private PushTransaction ofTotals(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
-        changed.add(key);
+    private PushTransaction newTotalsTransaction(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
+        changedKeys.add(key);
         Command.Push post = new Command.Push(
                 key,
                 families,

@@ -29,68 +29,68 @@ final class RulesExecutor {
         this.delta = entry.groups();
     }
 
-    Outcome set(Command.SetRules change, long sequence) {
+    Outcome setRules(Command.SetRules change, long sequence) {
         if (delta.backlog().rules().isPresent()) {
             return new Outcome.Deferred();
         }
         if (change.isOutdatedBy(delta.rules().document(), delta.rules().version())) {
-            return new Outcome.Outdated();
+            return new Outcome.RulesOutdated();
         }
-        Rules next = change.rules();
-        return next.equals(delta.rules().document()) ? Outcome.ACCEPTED : advance(uncounted(next, sequence));
+        Rules newRules = change.rules();
+        return newRules.equals(delta.rules().document()) ? Outcome.ACCEPTED : advanceRuleChange(newRuleChange(newRules, sequence));
     }
 
     Outcome resume(Backlog.RuleChange change) {
-        Outcome outcome = advance(change);
+        Outcome outcome = advanceRuleChange(change);
         if (outcome.equals(Outcome.ACCEPTED)) {
-            delta.setBacklog(delta.backlog().completed(new Backlog.Result(change.id(), 0, 0)));
+            delta.setBacklog(delta.backlog().complete(new Backlog.Result(change.id(), 0, 0)));
         }
         return outcome;
     }
 
-    private Outcome advance(Backlog.RuleChange change) {
-        Backlog.RuleChange counted = count(delta, change);
-        if (counted.rule() < counted.document().list().size()) {
+    private Outcome advanceRuleChange(Backlog.RuleChange change) {
+        Backlog.RuleChange counted = countUsage(delta, change);
+        if (counted.ruleIndex() < counted.document().list().size()) {
             delta.setBacklog(delta.backlog().with(counted));
-            return Outcome.Unfinished.inBacklog(change.id());
+            return Outcome.Unfinished.pausedInBacklog(change.id());
         }
         delta.setRules(delta.rules()
-                .replacedBy(change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
+                .withDocument(change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
                 .with(counted.usage()));
         return Outcome.ACCEPTED;
     }
 
-    static Backlog.RuleChange uncounted(Rules document, long id) {
-        return new Backlog.RuleChange(id, document, ActiveRules.noUsage(document), 0, GroupScan.FIRST);
+    static Backlog.RuleChange newRuleChange(Rules document, long id) {
+        return new Backlog.RuleChange(id, document, ActiveRules.zeroUsage(document), 0, GroupScan.FIRST_KEY);
     }
 
     /**
      * Counts the groups and series of each rule that has limits, until done or until the command must pause. Processing
      * one rule at a time makes the best use of the selector match cache.
      */
-    static Backlog.RuleChange count(GroupsDelta delta, Backlog.RuleChange change) {
+    static Backlog.RuleChange countUsage(GroupsDelta delta, Backlog.RuleChange change) {
         List<Rule> rules = change.document().list();
         List<ActiveRules.Usage> usage = new ArrayList<>(change.usage());
-        GroupingKey next = change.next();
-        for (int i = change.rule(); i < rules.size(); i++) {
-            Optional<GroupingKey> paused =
-                    rules.get(i).hasLimits() ? count(delta, rules.get(i).selector(), next, usage, i) : Optional.empty();
-            if (paused.isPresent()) {
-                return new Backlog.RuleChange(change.id(), change.document(), usage, i, paused.get());
+        GroupingKey nextKey = change.nextKey();
+        for (int i = change.ruleIndex(); i < rules.size(); i++) {
+            Optional<GroupingKey> resumeKey =
+                    rules.get(i).hasLimits() ? countRuleUsage(delta, rules.get(i).selector(), nextKey, usage, i) : Optional.empty();
+            if (resumeKey.isPresent()) {
+                return new Backlog.RuleChange(change.id(), change.document(), usage, i, resumeKey.get());
             }
-            next = GroupScan.FIRST;
+            nextKey = GroupScan.FIRST_KEY;
         }
-        return new Backlog.RuleChange(change.id(), change.document(), usage, rules.size(), next);
+        return new Backlog.RuleChange(change.id(), change.document(), usage, rules.size(), nextKey);
     }
 
-    private static Optional<GroupingKey> count(
-            GroupsDelta delta, GroupSelector selector, GroupingKey from, List<ActiveRules.Usage> usage, int rule) {
-        return new GroupScan(delta, EntryWorkMeter.SLICE_STEPS)
+    private static Optional<GroupingKey> countRuleUsage(
+            GroupsDelta delta, GroupSelector selector, GroupingKey from, List<ActiveRules.Usage> usage, int ruleIndex) {
+        return new GroupScan(delta, EntryWorkMeter.SLICE_UNITS)
                 .run(
                         selector,
                         from,
                         group -> !group.isExpired(),
                         group ->
-                                usage.set(rule, usage.get(rule).plus(new ActiveRules.Usage(1, delta.seriesOf(group)))));
+                                usage.set(ruleIndex, usage.get(ruleIndex).plus(new ActiveRules.Usage(1, delta.countSeries(group)))));
     }
 }

@@ -9,8 +9,8 @@ import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.DeletedGroup.Place;
-import dev.quorumgate.state.view.DeletedGroup.Remains;
+import dev.quorumgate.state.view.DeletedGroup.RunLocation;
+import dev.quorumgate.state.view.DeletedGroup.UndoState;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
@@ -28,39 +28,39 @@ import org.jspecify.annotations.Nullable;
 record RunRetention(EntryContext entry) {
     private static final int FAILURES_ENDED_MAX = 500;
 
-    record Retired(Group group, Remains remains) {}
+    record RetiredGroup(Group group, UndoState remains) {}
 
     /**
      * Updates the run history for a deletion by URL path, which is how jobs delete their own groups. The deletion
      * clears a failure, but the next run is still expected.
      */
-    void deletedByPath(GroupingKey key, @Nullable Group stored, Permissions client) {
+    void onDeletedByPath(GroupingKey key, @Nullable Group stored, Permissions permissions) {
         HistoryDelta history = entry.history();
-        history.forgetRefusal(key);
-        if (!entry.format().keepsAllGoneGroups()) {
-            deletedInFormat8(key, stored, client);
+        history.clearRefusal(key);
+        if (!entry.format().keepsAllGroupTombstones()) {
+            onDeletedByPathInFormat8(key, stored, permissions);
             return;
         }
         // A job-only path that matches no stored group clears the failures of the job's expired groups.
-        Stream<Group> gone = key.labels().size() == 1 && stored == null
-                ? history.deletableGone(key.job(), client).stream()
+        Stream<Group> tombstones = key.labels().size() == 1 && stored == null
+                ? history.findDeletableTombstones(key.job(), permissions).stream()
                         .filter(group -> group.isExpired()
-                                && (group.key().equals(key) || group.runs().hasTrouble()))
+                                && (group.key().equals(key) || group.runs().isFailedOrUnfinished()))
                         .limit(FAILURES_ENDED_MAX)
-                : Stream.ofNullable(history.gone(key));
-        Stream.concat(gone.filter(Group::isExpired), Stream.ofNullable(stored).map(this::withPushNoted))
-                .forEach(group -> history.keepRuns(group.toBuilder()
-                        .pushed(group.pushSequence(), group.pushTimeNanos())
+                : Stream.ofNullable(history.findTombstone(key));
+        Stream.concat(tombstones.filter(Group::isExpired), Stream.ofNullable(stored).map(this::withLastPushRecorded))
+                .forEach(group -> history.addTombstone(group.toBuilder()
+                        .recordPush(group.pushSequence(), group.pushTimeNanos())
                         .build()));
     }
 
-    private void deletedInFormat8(GroupingKey key, @Nullable Group stored, Permissions client) {
+    private void onDeletedByPathInFormat8(GroupingKey key, @Nullable Group stored, Permissions permissions) {
         HistoryDelta history = entry.history();
-        history.forgetGone(key);
+        history.removeTombstone(key);
         if (key.labels().size() == 1) {
-            history.deletableGone(key.job(), client).forEach(gone -> history.forgetGone(gone.key()));
-        } else if (stored != null && !stored.isExpired() && !stored.runs().hasTrouble()) {
-            history.keepRuns(stored);
+            history.findDeletableTombstones(key.job(), permissions).forEach(tombstone -> history.removeTombstone(tombstone.key()));
+        } else if (stored != null && !stored.isExpired() && !stored.runs().isFailedOrUnfinished()) {
+            history.addTombstone(stored);
         }
     }
 
@@ -68,59 +68,59 @@ record RunRetention(EntryContext entry) {
      * Updates the run history for a deletion by selector or key list. If the job has no stored groups left, the
      * deletion also removes the job's group tombstones that it selects.
      *
-     * @param deletion the deletion ID under which the tombstones are moved to the trash
+     * @param deletionId the deletion ID under which the tombstones are moved to the trash
      */
-    void deleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions client, long deletion) {
+    void onBulkDeleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions permissions, long deletionId) {
         HistoryDelta history = entry.history();
-        history.forgetGone(key);
+        history.removeTombstone(key);
         if (!StateView.hasJob(entry.groups().byKey(), key.job())) {
-            for (Group gone : history.deletableGone(key.job(), client)) {
-                if (!entry.format().keepsAllGoneGroups() || isSelected.test(gone.key())) {
-                    keepInTrash(gone, deletion);
-                    history.forgetGone(gone.key());
+            for (Group tombstone : history.findDeletableTombstones(key.job(), permissions)) {
+                if (!entry.format().keepsAllGroupTombstones() || isSelected.test(tombstone.key())) {
+                    moveTombstoneToTrash(tombstone, deletionId);
+                    history.removeTombstone(tombstone.key());
                 }
             }
         }
-        endSettingsOfEmptyJob(key.job());
+        clearSettingsIfJobEmpty(key.job());
     }
 
     /**
      * Removes all history that lets a job exist without groups. The trash keeps the checks and the settings for an
      * undo.
      */
-    void wiped(long deletion) {
+    void onWiped(long deletionId) {
         HistoryDelta history = entry.history();
         if (!entry.format().mergesOnUndo()) {
             history.wipe();
             return;
         }
-        history.gone().byKey().forEachEntry((key, gone) -> keepInTrash(gone, deletion));
-        List<JobRunCounters.Description> ofStoredJobs = new ArrayList<>();
-        history.ledgers()
+        history.tombstones().byKey().forEachEntry((key, tombstone) -> moveTombstoneToTrash(tombstone, deletionId));
+        List<JobRunCounters.JobWideSettings> storedJobSettings = new ArrayList<>();
+        history.runCounters()
                 .byJob()
-                .forEachEntry((job, ledger) -> ledger.description().ifPresent(settings -> {
+                .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(settings -> {
                     if (StateView.hasJob(entry.groups().byKey(), job)) {
-                        ofStoredJobs.add(settings);
+                        storedJobSettings.add(settings);
                     } else {
-                        moveToTrash(settings.key(), deletion);
+                        moveToTrash(settings.key(), deletionId);
                     }
                 }));
         history.wipe();
         // These settings are removed with their jobs' groups, which may take several entries.
-        ofStoredJobs.forEach(
-                settings -> history.changeLedger(settings.key().job(), ledger -> ledger.with(Optional.of(settings))));
+        storedJobSettings.forEach(
+                settings -> history.updateRunCounters(settings.key().job(), counters -> counters.with(Optional.of(settings))));
     }
 
-    private void keepInTrash(Group gone, long deletion) {
-        if (entry.format().mergesOnUndo() && gone.isCheck()) {
-            moveToTrash(gone.key(), deletion);
+    private void moveTombstoneToTrash(Group tombstone, long deletionId) {
+        if (entry.format().mergesOnUndo() && tombstone.isStillExpected()) {
+            moveToTrash(tombstone.key(), deletionId);
         }
     }
 
-    private void moveToTrash(GroupingKey key, long deletion) {
-        Retired retired = retiring(key, null);
+    private void moveToTrash(GroupingKey key, long deletionId) {
+        RetiredGroup retired = prepareRetirement(key, null);
         if (retired != null) {
-            entry.trash().add(retired.group(), retired.remains(), deletion);
+            entry.trash().add(retired.group(), retired.remains(), deletionId);
         }
     }
 
@@ -128,31 +128,31 @@ record RunRetention(EntryContext entry) {
      * Removes the history of a retired key, which the trash now holds. Job-wide settings are removed only if restoring
      * this key would bring them back.
      */
-    void retired(GroupingKey key, Remains remains) {
-        entry.history().forgetGone(key);
-        entry.history().removed(key);
-        if (remains.settingsOfJob().isPresent() && !hasCheck(key.job())) {
-            entry.history().changeLedger(key.job(), ledger -> ledger.with(Optional.empty()));
+    void onRetired(GroupingKey key, UndoState remains) {
+        entry.history().removeTombstone(key);
+        entry.history().onGroupRemoved(key);
+        if (remains.jobWideSettings().isPresent() && !jobHasCheck(key.job())) {
+            entry.history().updateRunCounters(key.job(), counters -> counters.with(Optional.empty()));
         }
     }
 
-    private boolean hasCheck(String job) {
+    private boolean jobHasCheck(String job) {
         boolean[] found = {StateView.hasJob(entry.groups().byKey(), job)};
-        entry.history().gone().byKey().visitFrom(GroupingKey.ofJob(job), (key, gone) -> {
-            entry.work().spendExcused(1, 0);
-            found[0] |= key.job().equals(job) && gone.isCheck();
+        entry.history().tombstones().byKey().visitFrom(GroupingKey.ofJob(job), (key, tombstone) -> {
+            entry.workMeter().spendExempt(1, 0);
+            found[0] |= key.job().equals(job) && tombstone.isStillExpected();
             return !found[0] && key.job().equals(job);
         });
         return found[0];
     }
 
-    private void endSettingsOfEmptyJob(String job) {
+    private void clearSettingsIfJobEmpty(String job) {
         HistoryDelta history = entry.history();
-        if (history.ledgers().of(job).description().isPresent()
+        if (history.runCounters().forJob(job).jobWideSettings().isPresent()
                 && !StateView.hasJob(entry.groups().byKey(), job)
-                && !(entry.format().keepsAllGoneGroups()
-                        && StateView.hasJob(history.gone().byKey(), job))) {
-            history.changeLedger(job, ledger -> ledger.with(Optional.empty()));
+                && !(entry.format().keepsAllGroupTombstones()
+                        && StateView.hasJob(history.tombstones().byKey(), job))) {
+            history.updateRunCounters(job, counters -> counters.with(Optional.empty()));
         }
     }
 
@@ -160,55 +160,55 @@ record RunRetention(EntryContext entry) {
      * Returns the group with its last push recorded in its run history, before the group loses its metrics. Pings also
      * update the push time, so afterwards only the run history can show that metrics were pushed.
      */
-    Group withPushNoted(Group group) {
+    Group withLastPushRecorded(Group group) {
         RunHistory runs = group.runs();
-        long pushed = entry.format().keepsAllGoneGroups()
-                        && !runs.pings().ended().isEmpty()
-                        && runs.problem().isEmpty()
+        long pushNanos = entry.format().keepsAllGroupTombstones()
+                        && !runs.pings().finishedRuns().isEmpty()
+                        && runs.lastPushFailure().isEmpty()
                 ? group.metricsPushNanos()
                 : 0;
-        return pushed != 0 && runs.pushes().stream().allMatch(run -> run.timeNanos() < pushed)
+        return pushNanos != 0 && runs.pushes().stream().allMatch(run -> run.timeNanos() < pushNanos)
                 ? group.toBuilder()
-                        .runs(runs.with(Run.ofPush(Run.Kind.RECOVERED, pushed, 0, "", "")))
+                        .runs(runs.with(Run.ofPush(Run.Kind.RECOVERED, pushNanos, 0, "", "")))
                         .build()
                 : group;
     }
 
     /** Returns the data that the trash needs to undo the retirement of a key, or null if the key is unknown. */
     @Nullable
-    Retired retiring(GroupingKey key, @Nullable Group stored) {
+    RetiredGroup prepareRetirement(GroupingKey key, @Nullable Group stored) {
         HistoryDelta history = entry.history();
-        Group gone = history.gone(key);
+        Group tombstone = history.findTombstone(key);
         Optional<RefusedGroups.Entry> refusal =
                 Optional.ofNullable(history.refusals().byKey().get(key));
-        Optional<JobRunCounters.Description> ofJob = history.ledgers()
-                .of(key.job())
-                .description()
-                .filter(known -> stored != null
-                        || (gone != null && gone.isCheck())
-                        || known.key().equals(key));
-        if (stored == null && gone == null) {
-            return refusal.isEmpty() && ofJob.isEmpty()
+        Optional<JobRunCounters.JobWideSettings> jobSettings = history.runCounters()
+                .forJob(key.job())
+                .jobWideSettings()
+                .filter(description -> stored != null
+                        || (tombstone != null && tombstone.isStillExpected())
+                        || description.key().equals(key));
+        if (stored == null && tombstone == null) {
+            return refusal.isEmpty() && jobSettings.isEmpty()
                     ? null
-                    : new Retired(
-                            trashed(key).orElseGet(() -> Group.empty(key, 0)),
-                            new Remains(Place.NOWHERE, refusal, ofJob));
+                    : new RetiredGroup(
+                            findInTrash(key).orElseGet(() -> Group.empty(key, 0)),
+                            new UndoState(RunLocation.NOWHERE, refusal, jobSettings));
         }
-        Group group = stored != null ? withRunsOf(gone, stored) : Objects.requireNonNull(gone);
-        Place place = stored != null ? Place.STORED : group.isExpired() ? Place.EXPIRED : Place.DELETED;
-        return new Retired(withTrashedMetrics(group), new Remains(place, refusal, ofJob));
+        Group group = stored != null ? withTombstoneRuns(tombstone, stored) : Objects.requireNonNull(tombstone);
+        RunLocation location = stored != null ? RunLocation.STORED : group.isExpired() ? RunLocation.EXPIRED : RunLocation.DELETED;
+        return new RetiredGroup(withTrashedMetrics(group), new UndoState(location, refusal, jobSettings));
     }
 
     /**
      * Returns the stored group with the runs of its tombstone, if it has not run itself. A rejected push can create a
      * group without inheriting these runs.
      */
-    private Group withRunsOf(@Nullable Group gone, Group stored) {
-        return gone == null || stored.lastRunNanos() != 0
+    private Group withTombstoneRuns(@Nullable Group tombstone, Group stored) {
+        return tombstone == null || stored.lastRunNanos() != 0
                 ? stored
                 : stored.toBuilder()
-                        .runs(gone.isExpired() ? gone.runs() : entry.history().runsOf(stored))
-                        .pace(gone.paceSoFar())
+                        .runs(tombstone.isExpired() ? tombstone.runs() : entry.history().runsOf(stored))
+                        .runIntervals(tombstone.effectiveRunIntervals())
                         .build();
     }
 
@@ -217,20 +217,20 @@ record RunRetention(EntryContext entry) {
      * itself. The trash keeps only one version of each group.
      */
     private Group withTrashedMetrics(Group group) {
-        boolean hasOwn = group.wasPushed() && entry.groups().group(group.key()) != null;
-        return trashed(group.key())
-                .filter(any -> !hasOwn)
+        boolean hasMetrics = group.wasPushed() && entry.groups().group(group.key()) != null;
+        return findInTrash(group.key())
+                .filter(any -> !hasMetrics)
                 .map(earlier -> earlier.toBuilder()
                         .pushSequence(group.pushSequence())
                         .failure(group.failure())
                         .runs(group.runs())
-                        .pace(group.pace())
+                        .runIntervals(group.runIntervals())
                         .build())
                 .orElse(group);
     }
 
-    private Optional<Group> trashed(GroupingKey key) {
-        return Optional.ofNullable(entry.trash().group(key))
+    private Optional<Group> findInTrash(GroupingKey key) {
+        return Optional.ofNullable(entry.trash().findGroup(key))
                 .map(DeletedGroup::group)
                 .filter(Group::wasPushed);
     }
@@ -239,11 +239,11 @@ record RunRetention(EntryContext entry) {
      * Returns the job-wide settings to keep in the trash with a group. Deleting the group may remove these settings,
      * and an undo must restore them.
      */
-    Remains remainsOf(Group group) {
-        Optional<JobRunCounters.Description> ofJob =
-                entry.history().ledgers().of(group.key().job()).description();
-        return ofJob.isPresent() && entry.format().keepsSettingsInGroups()
-                ? new Remains(Place.STORED, Optional.empty(), ofJob)
-                : Remains.NONE;
+    UndoState jobSettingsForUndo(Group group) {
+        Optional<JobRunCounters.JobWideSettings> jobSettings =
+                entry.history().runCounters().forJob(group.key().job()).jobWideSettings();
+        return jobSettings.isPresent() && entry.format().supportsGroupPingSettings()
+                ? new UndoState(RunLocation.STORED, Optional.empty(), jobSettings)
+                : UndoState.NONE;
     }
 }

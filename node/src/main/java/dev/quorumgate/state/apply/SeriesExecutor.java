@@ -49,7 +49,7 @@ final class SeriesExecutor {
     /** The series that this command has deleted, by family name. */
     private final SortedMap<String, GroupFamily> deleted = new TreeMap<>(CodePointOrder.INSTANCE);
 
-    private long changed;
+    private long changedCount;
 
     SeriesExecutor(EntryContext entry, Caller caller, GroupingKey key) {
         this.entry = entry;
@@ -60,48 +60,48 @@ final class SeriesExecutor {
     }
 
     Outcome apply(Command.ChangeSeries command) {
-        long id = command.deletion().orElse(caller.sequence());
+        long deletionId = command.deletionId().orElse(caller.sequence());
         int done = 0;
-        for (; done < command.series().size() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
-            MetricFamily chosen = command.series().get(done);
-            GroupFamily stored = delta.family(key, chosen.name());
-            Refusal refusal = stored == null ? null : change(command.action(), stored, chosen);
+        for (; done < command.series().size() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
+            MetricFamily selected = command.series().get(done);
+            GroupFamily stored = delta.family(key, selected.name());
+            Refusal refusal = stored == null ? null : applyAction(command.action(), stored, selected);
             if (refusal != null) {
-                return refusal.ofPushAt(0);
+                return refusal.toOutcome(0);
             }
         }
-        Outcome outcome = new Outcome.SeriesChanged(id, changed, deleted.isEmpty() || moveToTrash(id) ? 0 : changed);
+        Outcome outcome = new Outcome.SeriesChanged(deletionId, changedCount, deleted.isEmpty() || moveToTrash(deletionId) ? 0 : changedCount);
         return command.hasMore() || done < command.series().size()
-                ? new Outcome.Unfinished(id, done, outcome)
+                ? new Outcome.Unfinished(deletionId, done, outcome)
                 : outcome;
     }
 
-    private @Nullable Refusal change(Command.SeriesAction action, GroupFamily stored, MetricFamily chosen) {
+    private @Nullable Refusal applyAction(Command.SeriesAction action, GroupFamily stored, MetricFamily selected) {
         return switch (action) {
             case DELETE -> {
                 GroupFamily removed =
-                        chosen.metricCount() == 0 ? removeAll(stored) : remove(stored, chosen, time -> true);
+                        selected.metricCount() == 0 ? removeFamily(stored) : removeSeries(stored, selected, time -> true);
                 if (removed.metricCount() > 0) {
-                    deleted.merge(removed.name(), removed, this::union);
+                    deleted.merge(removed.name(), removed, this::unionSeries);
                 }
                 yield null;
             }
             case EXPIRE -> {
                 delta.rules()
                         .document()
-                        .seriesExpiryOf(key, delta.matching())
-                        .ifPresent(after -> expire(stored, chosen, after));
+                        .seriesExpiryOf(key, delta.matcher())
+                        .ifPresent(ttl -> expireSeries(stored, selected, ttl));
                 yield null;
             }
             case MERGE ->
                 delta.aggregationOf(key)
-                        .map(aggregation -> merge(stored, chosen, aggregation.keepingLabels()))
+                        .map(aggregation -> mergeIntoTotals(stored, selected, aggregation.withNoDroppedLabels()))
                         .orElse(null);
             case RECOUNT -> {
                 if (stored.metadata().type() == MetricType.GAUGE) {
                     delta.write(
-                            group(),
-                            List.of(new GaugeSumRecount(entry, key).of(stored, chosen)),
+                            currentGroup(),
+                            List.of(new GaugeSumRecount(entry, key).recompute(stored, selected)),
                             List.of(),
                             caller.sequence());
                 }
@@ -114,29 +114,29 @@ final class SeriesExecutor {
      * Removes the selected series that are still due to expire. A push may have renewed them since the leader selected
      * them.
      */
-    private void expire(GroupFamily stored, MetricFamily chosen, Duration after) {
-        LongPredicate isDue = delta.rules().isDue(stored, after);
-        if (chosen.metricCount() > 0) {
-            remove(stored, chosen, isDue);
+    private void expireSeries(GroupFamily stored, MetricFamily selected, Duration ttl) {
+        LongPredicate isDue = delta.rules().seriesExpiryPredicate(stored, ttl);
+        if (selected.metricCount() > 0) {
+            removeSeries(stored, selected, isDue);
         } else if (stored.tree() == null && isDue.test(0)) {
-            removeAll(stored);
+            removeFamily(stored);
         }
     }
 
-    private @Nullable Refusal merge(GroupFamily stored, MetricFamily chosen, Aggregation aggregation) {
+    private @Nullable Refusal mergeIntoTotals(GroupFamily stored, MetricFamily selected, Aggregation aggregation) {
         PushCheck check = new PushCheck(delta, true, StoreLimits.UNLIMITED);
-        MetricFamily moved = remove(stored, chosen, time -> true).family();
+        MetricFamily moved = removeSeries(stored, selected, time -> true).family();
         if (moved.metricCount() == 0) {
             return null;
         }
         try {
-            Increment increment = Increments.relabelled(Increment.of(moved, aggregation), aggregation, totals::spend);
-            GroupingKey target = totals.fitKey(totals.keyFor(key, aggregation), List.of(increment.family()));
+            Increment increment = Increments.relabelForTotals(Increment.of(moved, aggregation), aggregation, totals::spendWork);
+            GroupingKey target = totals.adjustKeyToSeries(totals.resolveTotalsKey(key, aggregation), List.of(increment.family()));
             GroupFamily sum =
                     totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS, warning -> {});
-            return check.change(target, () -> moveTo(target, sum));
+            return check.applyOrRollBack(target, () -> moveToGroup(target, sum));
         } catch (NotAddableException e) {
-            return Refusal.because(e);
+            return Refusal.from(e);
         }
     }
 
@@ -144,34 +144,34 @@ final class SeriesExecutor {
      * Writes merged totals to the target group. A source group with an empty grouping label is removed once its last
      * series has moved.
      */
-    private void moveTo(GroupingKey target, GroupFamily sum) {
-        Group source = group();
+    private void moveToGroup(GroupingKey target, GroupFamily sum) {
+        Group source = currentGroup();
         if (!target.equals(key) && source.families().size() == 0) {
             delta.remove(source);
         }
-        if (!target.equals(key) && entry.history().importOf(key).sequence() != 0) {
-            entry.history().imported(key, ImportedKeys.Entry.ADDED); // so that a retried import is not merged again
+        if (!target.equals(key) && entry.history().findImportRecord(key).sequence() != 0) {
+            entry.history().recordImport(key, ImportedKeys.Entry.ADDED); // so that a retried import is not merged again
         }
-        delta.write(delta.heirOf(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
+        delta.write(delta.prepareMoveTarget(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
     }
 
-    private GroupFamily removeAll(GroupFamily stored) {
-        changed += stored.metricCount();
-        delta.write(group(), List.of(), List.of(stored.name()), caller.sequence());
+    private GroupFamily removeFamily(GroupFamily stored) {
+        changedCount += stored.metricCount();
+        delta.write(currentGroup(), List.of(), List.of(stored.name()), caller.sequence());
         return stored;
     }
 
     /** Removes and returns the selected series whose timestamp satisfies the predicate. */
-    private GroupFamily remove(GroupFamily stored, MetricFamily chosen, LongPredicate isRemoved) {
-        SeriesTree series = totals.seriesOf(stored);
-        SeriesTree removed = series.among(chosen, totals::spend).withTime(isRemoved);
+    private GroupFamily removeSeries(GroupFamily stored, MetricFamily selected, LongPredicate isRemoved) {
+        SeriesTree series = totals.toSeriesTree(stored);
+        SeriesTree removed = series.intersect(selected, totals::spendWork).filterByRenewalTime(isRemoved);
         if (removed.size() == series.size()) {
-            return removeAll(stored);
+            return removeFamily(stored);
         }
-        changed += removed.size();
+        changedCount += removed.size();
         delta.write(
-                group(),
-                List.of(totals.compact(stored.with(series.without(removed, totals::spend)))),
+                currentGroup(),
+                List.of(totals.compact(stored.with(series.without(removed, totals::spendWork)))),
                 List.of(),
                 caller.sequence());
         return stored.with(removed);
@@ -181,19 +181,19 @@ final class SeriesExecutor {
      * Moves the deleted series to the trash, merging them with earlier chunks of the same deletion. Returns false if
      * the trash has no capacity for them.
      */
-    private boolean moveToTrash(long id) {
-        DeletedGroup earlier = entry.trash().series(key, id);
+    private boolean moveToTrash(long deletionId) {
+        DeletedGroup earlier = entry.trash().findDeletedSeries(key, deletionId);
         GroupFamilies families =
-                earlier == null ? GroupFamilies.none() : earlier.group().families();
+                earlier == null ? GroupFamilies.empty() : earlier.group().families();
         deleted.replaceAll((name, family) -> Optional.ofNullable(families.get(name))
-                .map(old -> union(old, family))
+                .map(old -> unionSeries(old, family))
                 .orElse(family));
-        Group part = group().toBuilder()
+        Group partialGroup = currentGroup().toBuilder()
                 .failure(Group.Failure.NEVER)
                 .runs(RunHistory.NONE)
                 .families(families.with(List.copyOf(deleted.values()), List.of()))
                 .build();
-        boolean fits = entry.trash().addSeries(new DeletedGroup(part, id, entry.timeNanos()));
+        boolean fits = entry.trash().addSeries(new DeletedGroup(partialGroup, deletionId, entry.timeNanos()));
         entry.trash().shrink();
         return fits;
     }
@@ -202,14 +202,14 @@ final class SeriesExecutor {
      * Combines two sets of deleted series of one family, or returns only the later set if their types are incompatible.
      * A push during the deletion can declare or change the family's type.
      */
-    private GroupFamily union(GroupFamily earlier, GroupFamily later) {
+    private GroupFamily unionSeries(GroupFamily earlier, GroupFamily later) {
         MetricType type = later.metadata().type();
-        return earlier.metadata().type() == type || (earlier.metadata().type() == MetricType.UNTYPED && type.isPlain())
-                ? later.with(totals.seriesOf(earlier).with(totals.seriesOf(later), totals::spend))
+        return earlier.metadata().type() == type || (earlier.metadata().type() == MetricType.UNTYPED && type.isScalar())
+                ? later.with(totals.toSeriesTree(earlier).with(totals.toSeriesTree(later), totals::spendWork))
                 : later;
     }
 
-    private Group group() {
+    private Group currentGroup() {
         return Objects.requireNonNull(delta.group(key));
     }
 }

@@ -38,38 +38,38 @@ public final class ViewBuilder {
     /**
      * A type under which groups store a family name, and the sequence number of the command that introduced the type.
      */
-    public record HeldType(MetricType type, long since) {}
+    public record StoredType(MetricType type, long since) {}
 
-    public void name(String name, Optional<String> help, Optional<String> unit, List<HeldType> types) {
-        List<FamilyIndexEntry.Holders> holders = new ArrayList<>();
-        for (HeldType each : types) {
-            latestSequence = Math.max(latestSequence, each.since);
-            holders.add(FamilyIndexEntry.Holders.none(each.type, each.since));
+    public void addFamilyName(String name, Optional<String> help, Optional<String> unit, List<StoredType> types) {
+        List<FamilyIndexEntry.TypedGroups> holders = new ArrayList<>();
+        for (StoredType storedType : types) {
+            latestSequence = Math.max(latestSequence, storedType.since);
+            holders.add(FamilyIndexEntry.TypedGroups.empty(storedType.type, storedType.since));
         }
-        delta.names().restoreName(FamilyIndexEntry.restored(name, help, unit, holders));
+        delta.nameIndex().loadEntry(FamilyIndexEntry.fromStored(name, help, unit, holders));
     }
 
     /** Adds a group, replacing its families with {@code families}, which must be sorted by name. */
-    public void group(Group group, List<GroupFamily> families) {
-        latestSequence = Math.max(latestSequence, Math.max(group.since(), group.pushSequence()));
+    public void addGroup(Group group, List<GroupFamily> families) {
+        latestSequence = Math.max(latestSequence, Math.max(group.createdSequence(), group.pushSequence()));
         latestNanos = Math.max(
                 latestNanos, Math.max(group.pushTimeNanos(), group.failure().timeNanos()));
-        for (GroupFamily held : families) {
-            latestSequence = Math.max(latestSequence, held.heldSince());
-            latestNanos = Math.max(latestNanos, held.pushedAtNanos());
+        for (GroupFamily family : families) {
+            latestSequence = Math.max(latestSequence, family.createdSequence());
+            latestNanos = Math.max(latestNanos, family.pushedAtNanos());
         }
-        delta.restoreGroup(group, families);
+        delta.loadGroup(group, families);
     }
 
-    public void job(String job, PushHistory pushes) {
+    public void addPushHistory(String job, PushHistory pushes) {
         history = history.withJob(job, pushes);
     }
 
-    public void deleted(DeletedGroup group) {
+    public void addDeletedGroup(DeletedGroup group) {
         history = history.with(history.trash().with(group));
     }
 
-    public void deletedSeries(DeletedGroup series) {
+    public void addDeletedSeries(DeletedGroup series) {
         history = history.with(history.trash().withSeries(series));
     }
 
@@ -78,7 +78,7 @@ public final class ViewBuilder {
      *
      * @param usage the group and series counts of each rule; recomputed if an earlier version did not store them
      */
-    public void rules(
+    public void setRules(
             Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<ActiveRules.Usage> usage) {
         boolean isStored = usage.size() == document.list().size();
         delta.setRules(new ActiveRules(
@@ -88,48 +88,48 @@ public final class ViewBuilder {
                 List.copyOf(scheduledSince),
                 isStored
                         ? usage
-                        : RulesExecutor.count(delta, RulesExecutor.uncounted(document, 0))
+                        : RulesExecutor.countUsage(delta, RulesExecutor.newRuleChange(document, 0))
                                 .usage()));
     }
 
     /** Sets the backlog of unfinished operations. Must be called after all groups have been added. */
-    public void backlog(Backlog backlog) {
+    public void setBacklog(Backlog backlog) {
         delta.setBacklog(backlog);
     }
 
-    public void key(IdempotencyKeys.Use use) {
-        history = history.with(history.keys().with(use));
+    public void addIdempotencyKey(IdempotencyKeys.AcceptedRequest use) {
+        history = history.with(history.idempotencyKeys().with(use));
     }
 
-    public void imported(long keyHash, ImportedKeys.Entry entry) {
+    public void addImportedKey(long keyHash, ImportedKeys.Entry entry) {
         history = history.with(history.imports().with(keyHash, entry));
     }
 
-    public void refused(RefusedGroups.Entry entry) {
-        history = history.with(history.refused().with(entry));
+    public void addRefusedGroup(RefusedGroups.Entry entry) {
+        history = history.with(history.refusedGroups().with(entry));
     }
 
-    public void exporter(Sender sender) {
+    public void addSender(Sender sender) {
         history = history.with(history.senders().with(sender));
     }
 
-    public void forgottenExporters(int share, long startNanos, long seenNanos) {
-        history = history.with(history.senders().withForgotten(share, startNanos, seenNanos));
+    public void addSenderEvictionTimes(int partition, long startNanos, long seenNanos) {
+        history = history.with(history.senders().raiseWatermarks(partition, startNanos, seenNanos));
     }
 
-    public void marks(int number, byte[] page) {
-        history = history.with(history.senders().withMarks(number, page));
+    public void addSenderTombstones(int pageNumber, byte[] page) {
+        history = history.with(history.senders().withTombstonePage(pageNumber, page));
     }
 
-    public void ledger(String job, JobRunCounters ledger) {
-        history = history.with(history.ledgers().with(job, ledger));
+    public void addRunCounters(String job, JobRunCounters counters) {
+        history = history.with(history.runCounters().with(job, counters));
     }
 
-    public void gone(Group group) {
-        history = history.with(history.gone().with(group));
+    public void addGroupTombstone(Group group) {
+        history = history.with(history.tombstones().with(group));
     }
 
-    public void proposer(AppliedBatches.Proposer proposer) {
+    public void addProposer(AppliedBatches.Proposer proposer) {
         history = history.with(history.batches().with(proposer));
     }
 
@@ -139,18 +139,18 @@ public final class ViewBuilder {
      * @param storedFormat the value for {@link StateView#storedFormat}
      * @throws IllegalStateException if records are missing, unexpected or modified; the message names them if possible
      */
-    public StateView finish(StateView.Position stored, int storedFormat) {
-        for (Leaf<String, FamilyIndexEntry> leaf : delta.names().byName()) {
+    public StateView build(StateView.Position stored, int storedFormat) {
+        for (Leaf<String, FamilyIndexEntry> leaf : delta.nameIndex().byName()) {
             for (int i = 0; i < leaf.size(); i++) {
-                for (FamilyIndexEntry.Holders holders : leaf.value(i).holders()) {
+                for (FamilyIndexEntry.TypedGroups holders : leaf.value(i).groupsByType()) {
                     if (holders.byKey().isEmpty()) {
                         throw new IllegalStateException("no group holds '" + leaf.key(i) + "' as "
-                                + holders.type().word() + " although its record says so");
+                                + holders.type().lowerCaseName() + " although its record says so");
                     }
                 }
             }
         }
-        StateView view = unchecked(stored, storedFormat);
+        StateView view = buildUnverified(stored, storedFormat);
         if (view.position().stateHash() != stored.stateHash()) {
             throw new IllegalStateException("the records have the hash "
                     + Long.toHexString(view.position().stateHash()) + ", written was "
@@ -166,7 +166,7 @@ public final class ViewBuilder {
     /**
      * Builds the view without verification. Its state hash is computed from the records, regardless of the stored hash.
      */
-    public StateView unchecked(StateView.Position stored, int storedFormat) {
-        return delta.view(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
+    public StateView buildUnverified(StateView.Position stored, int storedFormat) {
+        return delta.buildView(stored.appliedIndex(), stored.sequence(), stored.timeNanos(), history, storedFormat);
     }
 }

@@ -30,7 +30,7 @@ public record Batch(
      * @param sender the ID of the proposing process, which changes whenever the node restarts
      * @param callId an increasing number that stays the same when the commands are retried
      */
-    public record Origin(String sender, long callId, int commands) {}
+    public record Origin(String sender, long callId, int commandCount) {}
 
     public Batch {
         commands = List.copyOf(commands);

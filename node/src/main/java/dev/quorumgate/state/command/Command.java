@@ -27,52 +27,52 @@ public sealed interface Command {
      * Calls the visitor method for this command's type. A new command type does not compile until every visitor handles
      * it.
      */
-    <R> R match(Cases<R> cases);
+    <R> R accept(Visitor<R> visitor);
 
     /** A visitor with one method per command type. */
-    interface Cases<R> {
-        R push(Push push);
+    interface Visitor<R> {
+        R visitPush(Push push);
 
-        R pushGroups(PushGroups pushes);
+        R visitPushGroups(PushGroups pushes);
 
-        R recordFailure(RecordFailure failure);
+        R visitRecordFailure(RecordFailure failure);
 
-        R noteRefusal(NoteRefusal refusal);
+        R visitRecordRefusal(RecordRefusal refusal);
 
-        R ping(Ping ping);
+        R visitPing(Ping ping);
 
-        R export(Export export);
+        R visitExport(Export export);
 
-        R delete(Delete delete);
+        R visitDelete(Delete delete);
 
-        R deleteMatching(DeleteMatching delete);
+        R visitDeleteMatching(DeleteMatching delete);
 
-        R deleteGroups(DeleteGroups delete);
+        R visitDeleteGroups(DeleteGroups delete);
 
-        R wipe(Wipe wipe);
+        R visitWipe(Wipe wipe);
 
-        R restore(Restore restore);
+        R visitRestore(Restore restore);
 
-        R changeSeries(ChangeSeries change);
+        R visitChangeSeries(ChangeSeries change);
 
-        R restoreSeries(RestoreSeries restore);
+        R visitRestoreSeries(RestoreSeries restore);
 
-        R setRules(SetRules change);
+        R visitSetRules(SetRules change);
 
-        R expire(Expire expire);
+        R visitExpire(Expire expire);
 
-        R resume(Resume resume);
+        R visitResume(Resume resume);
 
-        R request(Request request);
+        R visitRequest(Request request);
 
-        R keyedPush(KeyedPush keyed);
+        R visitKeyedPush(KeyedPush keyed);
     }
 
     /** A command with any number of items, which {@code MultiEntryCommandRunner} sends in chunks. */
-    sealed interface InParts extends Command {
+    sealed interface Chunked extends Command {
         int itemCount();
 
-        long bytesOf(int item);
+        long itemBytes(int item);
 
         /**
          * Returns this command restricted to the items in {@code [from, to)}. More chunks follow unless {@code to}
@@ -80,11 +80,11 @@ public sealed interface Command {
          *
          * @param id the operation ID from an earlier chunk's outcome, or empty for the first chunk
          */
-        Command part(int from, int to, OptionalLong id);
+        Command chunk(int from, int to, OptionalLong id);
     }
 
     /** A chunked command whose items are grouping keys. */
-    sealed interface ForKeys extends InParts {
+    sealed interface ChunkedByKey extends Chunked {
         List<GroupingKey> keys();
 
         @Override
@@ -93,7 +93,7 @@ public sealed interface Command {
         }
 
         @Override
-        default long bytesOf(int item) {
+        default long itemBytes(int item) {
             return keys().get(item).encoded().length;
         }
     }
@@ -106,29 +106,29 @@ public sealed interface Command {
      * @param failedAtNanos the time of the last rejected push, or 0 if there was none
      * @param undoesDeletion true to store the group even if it was deleted locally at a later time
      * @param addsToTotals true to add the values, once, to locally pushed totals
-     * @param saved the group's additional state if it comes from a backup, which is imported with different semantics
+     * @param backupState the group's additional state if it comes from a backup, which is imported with different semantics
      */
-    record Times(
+    record ImportMetadata(
             long pushedAtNanos,
             long failedAtNanos,
             boolean undoesDeletion,
             boolean addsToTotals,
-            Optional<GroupBackupState> saved) {
-        public Times(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
+            Optional<GroupBackupState> backupState) {
+        public ImportMetadata(long pushedAtNanos, long failedAtNanos, boolean undoesDeletion, boolean addsToTotals) {
             this(pushedAtNanos, failedAtNanos, undoesDeletion, addsToTotals, Optional.empty());
         }
 
-        public Times(long pushedAtNanos, long failedAtNanos) {
+        public ImportMetadata(long pushedAtNanos, long failedAtNanos) {
             this(pushedAtNanos, failedAtNanos, false, false);
         }
 
-        public Times notAfter(long nanos) {
-            return new Times(
+        public ImportMetadata withTimesCappedAt(long nanos) {
+            return new ImportMetadata(
                     Math.max(0, Math.min(pushedAtNanos, nanos)),
                     Math.max(0, Math.min(failedAtNanos, nanos)),
                     undoesDeletion,
                     addsToTotals,
-                    saved);
+                    backupState);
         }
     }
 
@@ -157,20 +157,20 @@ public sealed interface Command {
             boolean checked,
             StoreLimits limits,
             String source,
-            Optional<Times> imported)
+            Optional<ImportMetadata> imported)
             implements Command {
         public Push {
             families = List.copyOf(families);
         }
 
         /** Returns a copy of this push that is marked as an import, with the source gateway's timestamps. */
-        public Push importedWith(Times times) {
-            return new Push(key, families, scope, checked, limits, source, Optional.of(times));
+        public Push asImport(ImportMetadata metadata) {
+            return new Push(key, families, scope, checked, limits, source, Optional.of(metadata));
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.push(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitPush(this);
         }
     }
 
@@ -184,8 +184,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.pushGroups(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitPushGroups(this);
         }
     }
 
@@ -204,8 +204,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.recordFailure(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitRecordFailure(this);
         }
     }
 
@@ -216,10 +216,10 @@ public sealed interface Command {
      * @param reason the error message for the client, possibly truncated
      * @param source the client's address as {@code host:port}
      */
-    record NoteRefusal(GroupingKey key, String reason, String source) implements Command {
+    record RecordRefusal(GroupingKey key, String reason, String source) implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.noteRefusal(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitRecordRefusal(this);
         }
     }
 
@@ -233,7 +233,7 @@ public sealed interface Command {
         /** The run failed without an exit code. */
         FAIL;
 
-        public boolean isEnd() {
+        public boolean isRunEnd() {
             return this == EXIT || this == FAIL;
         }
     }
@@ -260,8 +260,8 @@ public sealed interface Command {
             String source)
             implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.ping(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitPing(this);
         }
     }
 
@@ -301,8 +301,8 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.export(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitExport(this);
         }
     }
 
@@ -311,13 +311,13 @@ public sealed interface Command {
      *
      * @param family the points in canonical form, except that adjacent series can have equal labels
      * @param streams the stream IDs of each point, or empty unless the points are cumulative
-     * @param places the key of each point, if the export identifies its process
+     * @param pointKeys the key of each point, if the export identifies its process
      */
     record Points(
             MetricFamily family,
             ExportedFamily.Temporality temporality,
             List<StreamIds> streams,
-            List<DataPointKey> places) {
+            List<DataPointKey> pointKeys) {
         public Points {
             if (streams.size() != (temporality == ExportedFamily.Temporality.CUMULATIVE ? family.metricCount() : 0)) {
                 throw new IllegalArgumentException(streams.size() + " streams for " + family);
@@ -331,8 +331,8 @@ public sealed interface Command {
      */
     record Delete(GroupingKey key) implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.delete(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitDelete(this);
         }
     }
 
@@ -356,13 +356,13 @@ public sealed interface Command {
          *
          * @param sequence the sequence number of the checked view
          */
-        public static DeleteMatching seenAt(long sequence, GroupSelector selector, OptionalLong expectedCount) {
+        public static DeleteMatching asOfSequence(long sequence, GroupSelector selector, OptionalLong expectedCount) {
             return new DeleteMatching(selector, expectedCount, Selection.STEPS_MAX, OptionalLong.of(sequence));
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.deleteMatching(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitDeleteMatching(this);
         }
     }
 
@@ -378,12 +378,12 @@ public sealed interface Command {
     /**
      * Deletes the listed groups, skipping any that do not exist. Used for sets of groups that no selector can express.
      *
-     * @param deletion the ID of the deletion that this command continues, if any; groups pushed after the deletion
+     * @param deletionId the ID of the deletion that this command continues, if any; groups pushed after the deletion
      *     started are not deleted
      * @param hasMore true if another command will continue the deletion
      */
-    record DeleteGroups(List<GroupingKey> keys, Purpose purpose, OptionalLong deletion, boolean hasMore)
-            implements ForKeys {
+    record DeleteGroups(List<GroupingKey> keys, Purpose purpose, OptionalLong deletionId, boolean hasMore)
+            implements ChunkedByKey {
         public DeleteGroups {
             keys = List.copyOf(keys);
         }
@@ -392,26 +392,26 @@ public sealed interface Command {
             this(keys, Purpose.DELETE, OptionalLong.empty(), false);
         }
 
-        public static DeleteGroups retiring(List<GroupingKey> keys) {
+        public static DeleteGroups forRetirement(List<GroupingKey> keys) {
             return new DeleteGroups(keys, Purpose.RETIRE, OptionalLong.empty(), false);
         }
 
         @Override
-        public Command part(int from, int to, OptionalLong id) {
-            return new DeleteGroups(keys.subList(from, to), purpose, id.isPresent() ? id : deletion, to < keys.size());
+        public Command chunk(int from, int to, OptionalLong id) {
+            return new DeleteGroups(keys.subList(from, to), purpose, id.isPresent() ? id : deletionId, to < keys.size());
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.deleteGroups(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitDeleteGroups(this);
         }
     }
 
     /** Deletes all groups. */
     record Wipe() implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.wipe(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitWipe(this);
         }
     }
 
@@ -419,24 +419,24 @@ public sealed interface Command {
      * Restores groups from the {@code Trash}. Skips groups that later pushes have replaced, and groups that would be
      * rejected as a {@link Push}.
      */
-    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ForKeys {
+    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ChunkedByKey {
         public Restore {
             keys = List.copyOf(keys);
         }
 
         /** Creates a restore command with the same consistency checks and limits as this node's pushes. */
-        public static Restore of(List<GroupingKey> keys, PushRules rules) {
-            return new Restore(keys, rules.checked(), rules.store());
+        public static Restore of(List<GroupingKey> keys, PushPolicy rules) {
+            return new Restore(keys, rules.checked(), rules.storeLimits());
         }
 
         @Override
-        public Command part(int from, int to, OptionalLong id) {
+        public Command chunk(int from, int to, OptionalLong id) {
             return new Restore(keys.subList(from, to), checked, limits);
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.restore(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitRestore(this);
         }
     }
 
@@ -457,12 +457,12 @@ public sealed interface Command {
      * series from a view with {@code SeriesChangeBuilder}.
      *
      * @param series the family names and series labels, without sample values; an empty family selects all its series
-     * @param deletion the ID of the deletion that this command continues, if any
+     * @param deletionId the ID of the deletion that this command continues, if any
      * @param hasMore true if another command will continue the operation
      */
     record ChangeSeries(
-            GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletion, boolean hasMore)
-            implements InParts {
+            GroupingKey key, SeriesAction action, List<MetricFamily> series, OptionalLong deletionId, boolean hasMore)
+            implements Chunked {
         public ChangeSeries {
             series = List.copyOf(series);
         }
@@ -473,18 +473,18 @@ public sealed interface Command {
         }
 
         @Override
-        public long bytesOf(int item) {
+        public long itemBytes(int item) {
             return series.get(item).name().length() + series.get(item).byteCount();
         }
 
         @Override
-        public Command part(int from, int to, OptionalLong id) {
+        public Command chunk(int from, int to, OptionalLong id) {
             return new ChangeSeries(key, action, series.subList(from, to), id, to < series.size());
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.changeSeries(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitChangeSeries(this);
         }
     }
 
@@ -492,10 +492,10 @@ public sealed interface Command {
      * Restores the series of one deletion from the {@code Trash}, with the same checks as a {@link Push}. The command
      * is repeated until no series remain.
      */
-    record RestoreSeries(GroupingKey key, long deletion, boolean checked, StoreLimits limits) implements Command {
+    record RestoreSeries(GroupingKey key, long deletionId, boolean checked, StoreLimits limits) implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.restoreSeries(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitRestoreSeries(this);
         }
     }
 
@@ -510,13 +510,13 @@ public sealed interface Command {
         }
 
         /** Returns whether this command would overwrite a rule change that its author has not seen. */
-        public boolean isOutdatedBy(Rules present, long version) {
-            return ifVersion.orElse(version) != version && !rules.equals(present);
+        public boolean isOutdatedBy(Rules current, long version) {
+            return ifVersion.orElse(version) != version && !rules.equals(current);
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.setRules(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitSetRules(this);
         }
     }
 
@@ -526,19 +526,19 @@ public sealed interface Command {
      * @param clockNanos the clock value that the leader read; if the clock has changed since, it is not advanced, so
      *     that no interval counts twice
      */
-    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements ForKeys {
+    record Expire(long clockNanos, long elapsedNanos, List<GroupingKey> keys) implements ChunkedByKey {
         public Expire {
             keys = List.copyOf(keys);
         }
 
         @Override
-        public Command part(int from, int to, OptionalLong id) {
+        public Command chunk(int from, int to, OptionalLong id) {
             return new Expire(clockNanos, elapsedNanos, keys.subList(from, to));
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.expire(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitExpire(this);
         }
     }
 
@@ -552,8 +552,8 @@ public sealed interface Command {
         public static final long TRASH = 0;
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.resume(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitResume(this);
         }
     }
 
@@ -570,16 +570,16 @@ public sealed interface Command {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.request(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitRequest(this);
         }
     }
 
     /** A push to the admin port, together with the hash of its idempotency key. The admin port has all permissions. */
     record KeyedPush(Push push, UUID idempotencyKey) implements Command {
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.keyedPush(this);
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitKeyedPush(this);
         }
     }
 }

@@ -26,10 +26,10 @@ public final class ExportCommands {
 
     private final GroupingKey key;
     private final ExportingProcess process;
-    private final PushRules rules;
-    private final PushCommands checks;
-    private final List<List<Command.Points>> parts = new ArrayList<>();
-    private final Set<List<?>> levels = new HashSet<>();
+    private final PushPolicy rules;
+    private final PushCommands validator;
+    private final List<List<Command.Points>> chunks = new ArrayList<>();
+    private final Set<List<?>> seenGaugePoints = new HashSet<>();
     private final List<Warning> warnings = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
 
@@ -38,60 +38,60 @@ public final class ExportCommands {
     private int bytesLeft;
 
     /** A split export: the metrics for each {@link Command.Export}, and the points that were rejected. */
-    public record Parts(List<List<Command.Points>> each, RefusedPoints refused, List<Warning> warnings) {}
+    public record ChunkedExport(List<List<Command.Points>> chunks, RefusedPoints refused, List<Warning> warnings) {}
 
-    private ExportCommands(GroupingKey key, ExportingProcess process, PushRules rules) {
+    private ExportCommands(GroupingKey key, ExportingProcess process, PushPolicy rules) {
         this.process = process;
         this.key = key;
         this.rules = rules;
-        this.checks = PushCommands.forPoints(key, rules);
+        this.validator = PushCommands.forDataPoints(key, rules);
     }
 
-    public static Parts parts(
-            GroupingKey key, ExportingProcess process, List<ExportedFamily> families, PushRules rules) {
+    public static ChunkedExport splitIntoChunks(
+            GroupingKey key, ExportingProcess process, List<ExportedFamily> families, PushPolicy rules) {
         long points =
                 families.stream().mapToLong(family -> family.points().size()).sum();
         try {
-            PushSizeCheck.checkSeries(points, rules.push());
+            PushSizeCheck.checkSeriesCount(points, rules.pushLimits());
         } catch (LimitExceededException e) {
-            return new Parts(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
+            return new ChunkedExport(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
         }
         ExportCommands commands = new ExportCommands(key, process, rules);
         families.stream()
-                .map(commands::withFreeName)
-                .forEachOrdered(family -> commands.add(family, commands.checked(family)));
-        return new Parts(commands.parts, commands.refused, commands.warnings);
+                .map(commands::renameIfReserved)
+                .forEachOrdered(family -> commands.addToChunks(family, commands.validatePoints(family)));
+        return new ChunkedExport(commands.chunks, commands.refused, commands.warnings);
     }
 
-    private ExportedFamily withFreeName(ExportedFamily family) {
-        checks.checkNames(family.metadata(), other -> null);
-        return checks.takeErrors().isPresent()
-                        || TimeFamilies.reserves(family.metadata().name())
+    private ExportedFamily renameIfReserved(ExportedFamily family) {
+        validator.checkFamilyName(family.metadata(), other -> null);
+        return validator.takeErrors().isPresent()
+                        || TimeFamilies.isReservedName(family.metadata().name())
                 ? new ExportedFamily(
-                        ReservedNameRewriter.renamed(family.metadata()), family.temporality(), family.points())
+                        ReservedNameRewriter.addExportedPrefix(family.metadata()), family.temporality(), family.points())
                 : family;
     }
 
     /** Validates a family's data points, and returns the valid points sorted by their stored labels. */
-    private List<ExportedFamily.Point> checked(ExportedFamily family) {
+    private List<ExportedFamily.Point> validatePoints(ExportedFamily family) {
         String name = family.metadata().name();
         List<ExportedFamily.Point> valid = new ArrayList<>();
         for (ExportedFamily.Point point : family.points()) {
-            PushedFamily alone = new PushedFamily(family.metadata(), List.of(point.metric()));
+            PushedFamily singlePoint = new PushedFamily(family.metadata(), List.of(point.metric()));
             try {
-                PushSizeCheck.check(key, List.of(alone), rules.push());
+                PushSizeCheck.check(key, List.of(singlePoint), rules.pushLimits());
                 PushedMetric labelled =
-                        checks.labelled(alone, ReservedNameRewriter.withFreeLabels(point.metric(), alone.type(), key));
+                        validator.labelAndValidate(singlePoint, ReservedNameRewriter.renameReservedLabels(point.metric(), singlePoint.type(), key));
                 if (family.temporality() == ExportedFamily.Temporality.CURRENT
                         && warnings.isEmpty()
-                        && !levels.add(List.<Object>of(
-                                name, labelled.labels(), point.place().timeNanos()))) {
+                        && !seenGaugePoints.add(List.<Object>of(
+                                name, labelled.labels(), point.key().timeNanos()))) {
                     warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
                 }
-                checks.takeErrors()
+                validator.takeErrors()
                         .ifPresentOrElse(
                                 reason -> refused = refused.plus(1, reason),
-                                () -> valid.add(new ExportedFamily.Point(labelled, point.place())));
+                                () -> valid.add(new ExportedFamily.Point(labelled, point.key())));
             } catch (LimitExceededException e) {
                 refused = refused.plus(1, String.valueOf(e.getMessage()));
             }
@@ -100,27 +100,27 @@ public final class ExportCommands {
         return valid;
     }
 
-    private void add(ExportedFamily family, List<ExportedFamily.Point> sorted) {
+    private void addToChunks(ExportedFamily family, List<ExportedFamily.Point> sorted) {
         for (int next = 0; next < sorted.size(); ) {
             if (pointsLeft == 0 || bytesLeft <= 0) {
-                parts.add(new ArrayList<>());
+                chunks.add(new ArrayList<>());
                 pointsLeft = PART_POINTS_MAX;
                 bytesLeft = PART_VALUE_BYTES_MAX;
             }
             MetricFamily.Builder metrics = new MetricFamily.Builder();
             List<StreamIds> streams = new ArrayList<>();
-            List<DataPointKey> places = new ArrayList<>();
+            List<DataPointKey> pointKeys = new ArrayList<>();
             for (; next < sorted.size() && pointsLeft > 0 && bytesLeft > 0; next++, pointsLeft--) {
                 PushedMetric metric = sorted.get(next).metric();
                 metrics.add(metric.labels(), metric.value());
                 bytesLeft -= metric.value().length;
-                places.add(sorted.get(next).place());
+                pointKeys.add(sorted.get(next).key());
                 if (family.temporality() == ExportedFamily.Temporality.CUMULATIVE) {
-                    streams.add(process.streamOf(sorted.get(next).place()));
+                    streams.add(process.streamIdsOf(sorted.get(next).key()));
                 }
             }
-            parts.get(parts.size() - 1)
-                    .add(new Command.Points(metrics.build(family.metadata()), family.temporality(), streams, places));
+            chunks.get(chunks.size() - 1)
+                    .add(new Command.Points(metrics.build(family.metadata()), family.temporality(), streams, pointKeys));
         }
     }
 }

@@ -15,9 +15,9 @@ import java.util.Optional;
  * @param output the log output of the last failed run
  * @param replacedBy the host that sent the last PUT, or empty if there was none
  * @param oldestPushNanos the push time of the oldest family in the whole group
- * @param isGone true if only the group's runs remained, because it had expired or its job had deleted it
- * @param stated the group's ping settings
- * @param settingsOfJob the job-wide ping settings that log format 8 stored
+ * @param isTombstone true if only the group's runs remained, because it had expired or its job had deleted it
+ * @param pingSettings the group's ping settings
+ * @param jobSettings the job-wide ping settings that log format 8 stored
  */
 public record GroupBackupState(
         long savedAtNanos,
@@ -32,10 +32,10 @@ public record GroupBackupState(
         boolean isExpired,
         boolean hasExports,
         boolean isRenamed,
-        boolean isGone,
-        Optional<SavedSettings> stated,
-        Optional<SavedSettings> settingsOfJob,
-        Optional<SavedPace> pace) {
+        boolean isTombstone,
+        Optional<SavedSettings> pingSettings,
+        Optional<SavedSettings> jobSettings,
+        Optional<SavedRunIntervals> runIntervals) {
     /** The backup form of a {@code Run}, with its kind as a numeric code. */
     public record SavedRun(
             int kind,
@@ -51,5 +51,5 @@ public record GroupBackupState(
     public record SavedSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {}
 
     /** The backup form of {@code RunIntervals}. */
-    public record SavedPace(long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds) {}
+    public record SavedRunIntervals(long firstNanos, long lastNanos, int gapSeconds, int earlierGapSeconds) {}
 }

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 /** A notice for the client that an accepted command may not have had the intended effect. */
 public sealed interface Hint {
     /** Returns whether a command was accepted with a hint of this kind. */
-    static boolean isGiven(Class<? extends Hint> kind, Outcome outcome) {
+    static boolean isPresentIn(Class<? extends Hint> kind, Outcome outcome) {
         return outcome instanceof Outcome.Accepted accepted
                 && accepted.hint().filter(kind::isInstance).isPresent();
     }
@@ -24,10 +24,10 @@ public sealed interface Hint {
     /** Some deleted groups cannot be restored, because the trash had no capacity for them. */
     record NotRestorable(int groups) implements Hint {
         /** Returns the number of unrestorable groups that an outcome reports, or 0 if it lacks this hint. */
-        public static int in(Outcome outcome) {
+        public static int countIn(Outcome outcome) {
             return outcome instanceof Outcome.Accepted accepted
-                            && accepted.hint().orElse(null) instanceof NotRestorable lost
-                    ? lost.groups
+                            && accepted.hint().orElse(null) instanceof NotRestorable hint
+                    ? hint.groups
                     : 0;
         }
     }
@@ -39,7 +39,7 @@ public sealed interface Hint {
     }
 
     /** A pushed metric was dropped, or was aggregated differently than its sender may expect. */
-    record Treatment(String sentence) implements Hint {}
+    record MetricNotice(String message) implements Hint {}
 
     /** Describes how an import interacts with totals that contain, or will contain, locally pushed counts. */
     enum OwnTotals implements Hint {

@@ -65,7 +65,7 @@ public final class LogFormat {
     private LogFormat() {}
 
     /** Returns whether one log entry can contain batches from several nodes. */
-    public static boolean sharesEntries(int format) {
+    public static boolean supportsMultiBatchEntries(int format) {
         return format >= IMPORTS;
     }
 
@@ -76,7 +76,7 @@ public final class LogFormat {
      *
      * @param needed supplies the lowest format that supports the entry's content
      */
-    public static int toStamp(IntSupplier needed, int common) {
+    public static int selectEntryFormat(IntSupplier needed, int common) {
         if (common >= BOUNDED_WORK) {
             return common;
         }

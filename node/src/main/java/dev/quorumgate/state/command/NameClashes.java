@@ -24,32 +24,32 @@ public final class NameClashes {
     private NameClashes() {}
 
     /** A family whose sample names collide with the checked family's. */
-    public record Colliding(String name, MetricType type) {}
+    public record CollidingFamily(String name, MetricType type) {}
 
     /**
      * Returns the families that collide with a family of the given name and type, sorted by name.
      *
      * @param types looks up a family's type by name, and returns null for an unknown name
      */
-    public static List<Colliding> of(String name, MetricType type, Function<String, @Nullable MetricType> types) {
-        if (!type.hasSumAndCount() && !hasSuffix(name)) {
+    public static List<CollidingFamily> find(String name, MetricType type, Function<String, @Nullable MetricType> types) {
+        if (!type.hasSumAndCount() && !hasDistributionSuffix(name)) {
             return List.of();
         }
-        List<Colliding> colliding = new ArrayList<>();
-        for (Related other : related(name, type)) {
+        List<CollidingFamily> colliding = new ArrayList<>();
+        for (CollisionCandidate other : collisionCandidates(name, type)) {
             MetricType otherType = types.apply(other.name);
             if (otherType != null && other.collidesWith(otherType)) {
-                colliding.add(new Colliding(other.name, otherType));
+                colliding.add(new CollidingFamily(other.name, otherType));
             }
         }
-        colliding.sort(Comparator.comparing(Colliding::name, CodePointOrder.INSTANCE));
+        colliding.sort(Comparator.comparing(CollidingFamily::name, CodePointOrder.INSTANCE));
         return colliding;
     }
 
     /** Returns the Pushgateway's error message for a name collision between two families. */
-    public static String describe(String name, MetricType type, String other, MetricType otherType) {
+    public static String formatCollision(String name, MetricType type, String other, MetricType otherType) {
         if (name.startsWith(other)) {
-            return "collected metric named \"" + name + "\" collides with previously collected " + otherType.word()
+            return "collected metric named \"" + name + "\" collides with previously collected " + otherType.lowerCaseName()
                     + " named \"" + other + "\"";
         }
         String kind = other.endsWith(BUCKET) ? "histogram" : "histogram or summary";
@@ -61,30 +61,30 @@ public final class NameClashes {
      * Returns the names that could collide with a family: its name without a sum, count or bucket suffix, and its name
      * with each suffix that it exposes.
      */
-    private static List<Related> related(String name, MetricType type) {
-        List<Related> related = new ArrayList<>();
+    private static List<CollisionCandidate> collisionCandidates(String name, MetricType type) {
+        List<CollisionCandidate> candidates = new ArrayList<>();
         for (String suffix : SUFFIXES) {
             if (name.endsWith(suffix) && name.length() > suffix.length()) {
-                related.add(new Related(name.substring(0, name.length() - suffix.length()), suffix, true));
+                candidates.add(new CollisionCandidate(name.substring(0, name.length() - suffix.length()), suffix, true));
             }
-            if (exposes(type, suffix)) {
-                related.add(new Related(name + suffix, suffix, false));
+            if (exposesSuffix(type, suffix)) {
+                candidates.add(new CollisionCandidate(name + suffix, suffix, false));
             }
         }
-        return related;
+        return candidates;
     }
 
-    private static boolean hasSuffix(String name) {
+    private static boolean hasDistributionSuffix(String name) {
         return name.endsWith(COUNT) || name.endsWith(SUM) || name.endsWith(BUCKET);
     }
 
-    private static boolean exposes(MetricType type, String suffix) {
+    private static boolean exposesSuffix(MetricType type, String suffix) {
         return suffix.equals(BUCKET) ? type.hasBuckets() : type.hasSumAndCount();
     }
 
-    private record Related(String name, String suffix, boolean mustExposeSuffix) {
+    private record CollisionCandidate(String name, String suffix, boolean mustExposeSuffix) {
         boolean collidesWith(MetricType type) {
-            return !mustExposeSuffix || exposes(type, suffix);
+            return !mustExposeSuffix || exposesSuffix(type, suffix);
         }
     }
 }

@@ -17,7 +17,7 @@ public sealed interface Outcome {
      */
     record Accepted(long deletedGroups, Optional<Hint> hint) implements Outcome {
         /** Returns the outcome of a deletion, with a hint if some of the groups did not fit in the trash. */
-        public static Outcome deleted(long groups, int notRestorable) {
+        public static Outcome ofDeletion(long groups, int notRestorable) {
             return new Accepted(
                     groups, notRestorable == 0 ? Optional.empty() : Optional.of(new Hint.NotRestorable(notRestorable)));
         }
@@ -49,25 +49,25 @@ public sealed interface Outcome {
      */
     record Rejected(Cause cause, String reason, int position) implements Outcome {
         /** The Pushgateway's prefix for rejection messages, which users search for. */
-        public static final String WORDS = "pushed metrics are invalid or inconsistent with existing metrics";
+        public static final String MESSAGE_PREFIX = "pushed metrics are invalid or inconsistent with existing metrics";
 
-        public static Outcome denied(String reason) {
+        public static Outcome permissionDenied(String reason) {
             return new Rejected(Cause.DENIED, reason, 0);
         }
 
         /**
-         * Returns the rejection in an outcome, including the cause of a {@link Stopped} outcome, or empty if the
+         * Returns the rejection in an outcome, including the cause of a {@link PartiallyApplied} outcome, or empty if the
          * command was not rejected.
          */
-        public static Optional<Rejected> in(Outcome outcome) {
-            if (outcome instanceof Stopped stopped) {
+        public static Optional<Rejected> from(Outcome outcome) {
+            if (outcome instanceof PartiallyApplied stopped) {
                 return Optional.of(stopped.refusal);
             }
             return outcome instanceof Rejected rejected ? Optional.of(rejected) : Optional.empty();
         }
 
         /** Returns whether a command was rejected because its client lacks a permission. */
-        public static boolean isDenial(Outcome outcome) {
+        public static boolean isPermissionDenied(Outcome outcome) {
             return outcome instanceof Rejected rejected && rejected.cause == Cause.DENIED;
         }
     }
@@ -75,9 +75,9 @@ public sealed interface Outcome {
     /**
      * Nothing was deleted, because the number of matching groups differed from the expected count.
      *
-     * @param matching the actual number of matching groups
+     * @param matchCount the actual number of matching groups
      */
-    record UnexpectedCount(long matching) implements Outcome {}
+    record UnexpectedCount(long matchCount) implements Outcome {}
 
     /**
      * The result of a {@link Command.Restore}.
@@ -95,13 +95,13 @@ public sealed interface Outcome {
     /**
      * The result of a {@link Command.ChangeSeries} or a {@link Command.RestoreSeries}.
      *
-     * @param deletion the ID under which the trash stores the deleted series
+     * @param deletionId the ID under which the trash stores the deleted series
      * @param lost the number of deleted series that did not fit in the trash, or of series that were not restored
      *     because of a newer push
      */
-    record SeriesChanged(long deletion, long series, long lost) implements Outcome {
+    record SeriesChanged(long deletionId, long series, long lost) implements Outcome {
         public SeriesChanged plus(SeriesChanged later) {
-            return new SeriesChanged(deletion, series + later.series, lost + later.lost);
+            return new SeriesChanged(deletionId, series + later.series, lost + later.lost);
         }
     }
 
@@ -109,24 +109,24 @@ public sealed interface Outcome {
      * Some data points of a {@link Command.Export} were rejected, or caused warnings.
      *
      * @param cause the cause of the first rejection
-     * @param forgotten the number of rejected points whose sender may have been evicted
+     * @param evictedSenderPoints the number of rejected points whose sender may have been evicted
      */
-    record Exported(RefusedPoints refused, Cause cause, long forgotten, List<Warning> warnings) implements Outcome {}
+    record Exported(RefusedPoints refused, Cause cause, long evictedSenderPoints, List<Warning> warnings) implements Outcome {}
 
     /** The command had no effect, because it was based on rules that are no longer current. */
-    record Outdated() implements Outcome {}
+    record RulesOutdated() implements Outcome {}
 
     /**
      * A multi-entry series command was rejected after it had partly taken effect. Only {@code MultiEntryCommandRunner}
      * returns this outcome, so it has no serialized form.
      */
-    record Stopped(SeriesChanged soFar, Rejected refusal) implements Outcome {}
+    record PartiallyApplied(SeriesChanged partialOutcome, Rejected refusal) implements Outcome {}
 
     /**
      * The batch was retried so late that it is unknown whether an earlier attempt was applied. The retry was not
      * applied.
      */
-    record Forgotten() implements Outcome {}
+    record RetryTooLate() implements Outcome {}
 
     /**
      * The command had no effect, because its log entry's work budget was used up or the {@code Backlog} was full. The
@@ -138,16 +138,16 @@ public sealed interface Outcome {
      * The command has started, and needs further log entries, which {@code MultiEntryCommandRunner} appends.
      *
      * @param id the operation ID that the further entries refer to
-     * @param keysDone the number of {@linkplain Command.InParts items} processed, if the command has items
-     * @param soFar the outcome for the processed items
+     * @param itemsDone the number of {@linkplain Command.Chunked items} processed, if the command has items
+     * @param partialOutcome the outcome for the processed items
      */
-    record Unfinished(long id, int keysDone, Outcome soFar) implements Outcome {
+    record Unfinished(long id, int itemsDone, Outcome partialOutcome) implements Outcome {
         /** Returns the effect of a command so far, whether it is finished or not. */
-        public static Outcome effectOf(Outcome outcome) {
-            return outcome instanceof Unfinished unfinished ? unfinished.soFar : outcome;
+        public static Outcome outcomeSoFar(Outcome outcome) {
+            return outcome instanceof Unfinished unfinished ? unfinished.partialOutcome : outcome;
         }
 
-        public static Outcome inBacklog(long id) {
+        public static Outcome pausedInBacklog(long id) {
             return new Unfinished(id, 0, ACCEPTED);
         }
     }

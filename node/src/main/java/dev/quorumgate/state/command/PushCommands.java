@@ -33,22 +33,22 @@ public final class PushCommands {
 
     private final GroupingKey key;
     private final Command.Scope scope;
-    private final PushRules rules;
+    private final PushPolicy rules;
     private final String source;
     private RefusalMessageBuilder errors = new RefusalMessageBuilder();
-    private final MetricFamily.Builder canonical = new MetricFamily.Builder();
+    private final MetricFamily.Builder familyBuilder = new MetricFamily.Builder();
 
     /** The labels to store for a metric that was pushed without labels. */
     private final List<Label> groupingLabels;
 
     private final boolean keyHasInstance;
 
-    private PushCommands(GroupingKey key, Command.Scope scope, PushRules rules, String source) {
+    private PushCommands(GroupingKey key, Command.Scope scope, PushPolicy rules, String source) {
         this.key = key;
         this.scope = scope;
         this.rules = rules;
         this.source = source;
-        this.groupingLabels = TimeFamilies.labels(key);
+        this.groupingLabels = TimeFamilies.seriesLabels(key);
         this.keyHasInstance = groupingLabels.size() == key.labels().size();
     }
 
@@ -59,19 +59,19 @@ public final class PushCommands {
      * @param source the client's address as {@code host:port}
      * @throws LimitExceededException if the push exceeds a limit, in which case no failure is recorded
      */
-    public static Command command(
-            GroupingKey key, List<PushedFamily> families, Command.Scope scope, PushRules rules, String source)
+    public static Command buildCommand(
+            GroupingKey key, List<PushedFamily> families, Command.Scope scope, PushPolicy rules, String source)
             throws LimitExceededException {
-        return new PushCommands(key, scope, rules, source).command(families);
+        return new PushCommands(key, scope, rules, source).buildCommand(families);
     }
 
     /** Checks a grouping key against the label count and length limits for pushes. */
-    public static void checkKey(GroupingKey key, PushRules rules) throws LimitExceededException {
-        PushSizeCheck.check(key, List.of(), rules.push());
+    public static void checkKey(GroupingKey key, PushPolicy rules) throws LimitExceededException {
+        PushSizeCheck.check(key, List.of(), rules.pushLimits());
     }
 
     /** Creates a validator for OTLP data points, which are rejected individually. */
-    static PushCommands forPoints(GroupingKey key, PushRules rules) {
+    static PushCommands forDataPoints(GroupingKey key, PushPolicy rules) {
         return new PushCommands(key, Command.Scope.NAMED_FAMILIES, rules, "");
     }
 
@@ -80,24 +80,24 @@ public final class PushCommands {
         if (errors.isEmpty()) {
             return Optional.empty();
         }
-        String text = errors.text();
+        String message = errors.build();
         errors = new RefusalMessageBuilder();
-        return Optional.of(text);
+        return Optional.of(message);
     }
 
     /** Returns the metric with the grouping labels applied, and records any validation errors. */
-    PushedMetric labelled(PushedFamily family, PushedMetric metric) {
+    PushedMetric labelAndValidate(PushedFamily family, PushedMetric metric) {
         PushedMetric labelled = metric.withLabels(withGroupingLabels(metric.labels()));
         checkMetric(family, labelled);
         return labelled;
     }
 
-    private Command command(List<PushedFamily> pushed) throws LimitExceededException {
-        PushSizeCheck.check(key, pushed, rules.push());
+    private Command buildCommand(List<PushedFamily> pushed) throws LimitExceededException {
+        PushSizeCheck.check(key, pushed, rules.pushLimits());
         for (PushedFamily family : pushed) {
             for (PushedMetric metric : family.metrics()) {
                 if (metric.timestamp().isPresent()) {
-                    return failure(timestampError(family, metric));
+                    return buildFailureCommand(formatTimestampError(family, metric));
                 }
             }
         }
@@ -105,7 +105,7 @@ public final class PushCommands {
         Map<String, MetricType> types = new HashMap<>();
         for (PushedFamily family : pushed) {
             if (!ReservedFamilies.isSetByGateway(family.name())) {
-                families.add(canonical(family));
+                families.add(canonicalize(family));
                 if (!family.metrics().isEmpty()) {
                     types.put(family.name(), family.type());
                 }
@@ -115,58 +115,58 @@ public final class PushCommands {
         Function<String, @Nullable MetricType> typeOf = types::get;
         for (MetricFamily family : families) {
             if (family.metricCount() > 0) {
-                checkNames(family.metadata(), typeOf);
+                checkFamilyName(family.metadata(), typeOf);
             }
         }
         if (!errors.isEmpty()) {
-            return failure(errors.text());
+            return buildFailureCommand(errors.build());
         }
         return new Command.Push(
-                key, List.copyOf(families), scope, rules.checked(), rules.store(), source, Optional.empty());
+                key, List.copyOf(families), scope, rules.checked(), rules.storeLimits(), source, Optional.empty());
     }
 
-    private static String timestampError(PushedFamily family, PushedMetric metric) {
-        return "pushed metrics must not have timestamps\nmetric \"" + Utf16.cut(family.name(), 100) + "\" "
-                + Utf16.cut(Label.format(metric.labels()), 200) + " has the timestamp "
+    private static String formatTimestampError(PushedFamily family, PushedMetric metric) {
+        return "pushed metrics must not have timestamps\nmetric \"" + Utf16.truncate(family.name(), 100) + "\" "
+                + Utf16.truncate(Label.format(metric.labels()), 200) + " has the timestamp "
                 + metric.timestamp().orElseThrow()
                 + "; send the value alone, "
-                + (metric.hasTimestampOfThreeDigits()
+                + (metric.hasShortTimestamp()
                         ? "without blanks between its digits"
                         : "or start the gateway with --push.drop-timestamps");
     }
 
-    private Command failure(String reason) {
-        return new Command.RecordFailure(key, reason, rules.store(), source);
+    private Command buildFailureCommand(String reason) {
+        return new Command.RecordFailure(key, reason, rules.storeLimits(), source);
     }
 
-    private MetricFamily canonical(PushedFamily family) {
+    private MetricFamily canonicalize(PushedFamily family) {
         List<PushedMetric> metrics = new ArrayList<>(family.metrics().size());
         for (PushedMetric metric : family.metrics()) {
-            metrics.add(labelled(family, metric));
+            metrics.add(labelAndValidate(family, metric));
         }
         metrics.sort(PushedMetric.EXPOSITION_ORDER);
         for (int i = 0; i < metrics.size(); i++) {
             PushedMetric metric = metrics.get(i);
             if (i > 0 && PushedMetric.EXPOSITION_ORDER.compare(metric, metrics.get(i - 1)) == 0) {
-                errors.add(() -> describe(family, metric.labels())
+                errors.add(() -> describeMetric(family, metric.labels())
                         + " was collected before with the same name and label values: this push contains it twice, as "
-                        + pushedTwice(family, metric.labels()));
+                        + formatDuplicateLabels(family, metric.labels()));
             }
-            canonical.add(metric.labels(), metric.value());
+            familyBuilder.add(metric.labels(), metric.value());
         }
-        return canonical.build(family.metadata());
+        return familyBuilder.build(family.metadata());
     }
 
     /**
      * Formats the pushed labels of the first two metrics that would be stored with the given labels. As pushed, they
      * may differ in labels that the grouping key overrides.
      */
-    private String pushedTwice(PushedFamily family, List<Label> stored) {
+    private String formatDuplicateLabels(PushedFamily family, List<Label> stored) {
         return family.metrics().stream()
                 .map(PushedMetric::labels)
                 .filter(labels -> withGroupingLabels(labels).equals(stored))
                 .limit(2)
-                .map(labels -> Utf16.cut(Label.format(labels), 100))
+                .map(labels -> Utf16.truncate(Label.format(labels), 100))
                 .collect(Collectors.joining(" and "));
     }
 
@@ -194,61 +194,61 @@ public final class PushCommands {
         while (next < sorted.length) {
             labels.add(sorted[next++]);
         }
-        return keyHasInstance ? labels : TimeFamilies.withInstance(labels);
+        return keyHasInstance ? labels : TimeFamilies.withInstanceLabel(labels);
     }
 
     private void checkMetric(PushedFamily family, PushedMetric metric) {
         List<Label> labels = metric.labels();
-        if (!metric.fitsType()) {
-            error(family, labels, "is not a " + family.type().name());
+        if (!metric.matchesFamilyType()) {
+            addError(family, labels, "is not a " + family.type().name());
         }
         for (int i = 0; i < labels.size(); i++) {
             String name = labels.get(i).name();
             if (i > 0 && name.equals(labels.get(i - 1).name())) {
-                error(family, labels, "has two or more labels with the same name: " + name);
+                addError(family, labels, "has two or more labels with the same name: " + name);
             } else if (name.startsWith("__")) {
-                error(family, labels, "has a label with an invalid name: " + name);
+                addError(family, labels, "has a label with an invalid name: " + name);
             } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
-                error(family, labels, "must not have an explicit \"quantile\" label");
+                addError(family, labels, "must not have an explicit \"quantile\" label");
             } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
                 // The Pushgateway accepts this, and then exposes two "le" labels on each line.
-                error(family, labels, "must not have an explicit \"le\" label");
+                addError(family, labels, "must not have an explicit \"le\" label");
             }
         }
     }
 
-    private void error(PushedFamily family, List<Label> labels, String what) {
-        errors.add(() -> describe(family, labels) + " " + what);
+    private void addError(PushedFamily family, List<Label> labels, String problem) {
+        errors.add(() -> describeMetric(family, labels) + " " + problem);
     }
 
-    private static String describe(PushedFamily family, List<Label> labels) {
+    private static String describeMetric(PushedFamily family, List<Label> labels) {
         return "collected metric \"" + family.name() + "\" " + Label.format(labels);
     }
 
-    void checkNames(FamilyMetadata family, Function<String, @Nullable MetricType> types) {
+    void checkFamilyName(FamilyMetadata family, Function<String, @Nullable MetricType> types) {
         String name = family.name();
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), types)) {
+        for (NameClashes.CollidingFamily other : NameClashes.find(name, family.type(), types)) {
             // Each collision is found from both sides. Report it for the family that the Pushgateway would encounter
             // second.
             if (CodePointOrder.compare(other.name(), name) < 0) {
-                errors.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type()));
+                errors.add(() -> NameClashes.formatCollision(name, family.type(), other.name(), other.type()));
             }
         }
-        if (ReservedFamilies.isPrefixed(name)) {
+        if (ReservedFamilies.hasReservedPrefix(name)) {
             errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX
                     + " are the gateway's own");
         }
         if (!rules.checked()) {
             return;
         }
-        MetricType own = ReservedFamilies.typeOf(name);
-        if (own != null && !own.fits(family.type())) {
+        MetricType reservedType = ReservedFamilies.typeOf(name);
+        if (reservedType != null && !reservedType.isCompatibleWith(family.type())) {
             errors.add(() -> "gathered metric family " + name + " has type "
-                    + family.type().name() + " but should have " + own.name()
+                    + family.type().name() + " but should have " + reservedType.name()
                     + ": the gateway exposes a metric of this name itself");
         }
-        for (NameClashes.Colliding other : NameClashes.of(name, family.type(), ReservedFamilies::typeOf)) {
-            errors.add(() -> NameClashes.describe(name, family.type(), other.name(), other.type())
+        for (NameClashes.CollidingFamily other : NameClashes.find(name, family.type(), ReservedFamilies::typeOf)) {
+            errors.add(() -> NameClashes.formatCollision(name, family.type(), other.name(), other.type())
                     + ": the gateway exposes it itself");
         }
     }

@@ -31,7 +31,7 @@ final class PushSizeCheck {
         }
     }
 
-    static void checkSeries(long series, PushLimits limits) throws LimitExceededException {
+    static void checkSeriesCount(long series, PushLimits limits) throws LimitExceededException {
         if (series > limits.series()) {
             throw new LimitExceededException("the push has " + series + " series; the limit is " + limits.series()
                     + " (--limit.series-per-push); push less at a time");
@@ -39,41 +39,41 @@ final class PushSizeCheck {
     }
 
     private void check(List<PushedFamily> families) throws LimitExceededException {
-        checkSeries(
+        checkSeriesCount(
                 families.stream().mapToLong(family -> family.metrics().size()).sum(), limits);
         for (Label label : key.labels()) {
-            checkLength(label, "the grouping key");
+            checkLabelLength(label, "the grouping key");
         }
-        checkCount(key.labels().size() + (key.has(GroupingKey.NO_INSTANCE.name()) ? 0 : 1), "each metric of the group");
+        checkLabelCount(key.labels().size() + (key.hasLabel(GroupingKey.NO_INSTANCE.name()) ? 0 : 1), "each metric of the group");
         for (PushedFamily family : families) {
-            String where = "metric \"" + family.name() + "\"";
+            String location = "metric \"" + family.name() + "\"";
             for (PushedMetric metric : family.metrics()) {
                 for (Label label : metric.labels()) {
-                    checkLength(label, where);
+                    checkLabelLength(label, location);
                 }
-                checkCount(countWithGroupingLabels(metric.labels()), where);
+                checkLabelCount(countWithGroupingLabels(metric.labels()), location);
             }
         }
     }
 
-    private void checkLength(Label label, String where) throws LimitExceededException {
+    private void checkLabelLength(Label label, String location) throws LimitExceededException {
         long nameBytes = Utf8Length.of(label.name());
         if (nameBytes > limits.labelNameBytes()) {
             throw new LimitExceededException(
-                    "a label name of " + where + " has " + nameBytes + " bytes: " + shown(label.name())
+                    "a label name of " + location + " has " + nameBytes + " bytes: " + quoteTruncated(label.name())
                             + "; the limit is " + limits.labelNameBytes() + " (--limit.label-name-length)");
         }
         long valueBytes = Utf8Length.of(label.value());
         if (valueBytes > limits.labelValueBytes()) {
-            throw new LimitExceededException("the value of label " + shown(label.name()) + " of " + where + " has "
-                    + valueBytes + " bytes: " + shown(label.value()) + "; the limit is " + limits.labelValueBytes()
+            throw new LimitExceededException("the value of label " + quoteTruncated(label.name()) + " of " + location + " has "
+                    + valueBytes + " bytes: " + quoteTruncated(label.value()) + "; the limit is " + limits.labelValueBytes()
                     + " (--limit.label-value-length)");
         }
     }
 
-    private void checkCount(int labels, String where) throws LimitExceededException {
+    private void checkLabelCount(int labels, String location) throws LimitExceededException {
         if (labels > limits.labels()) {
-            throw new LimitExceededException(where + " has " + labels
+            throw new LimitExceededException(location + " has " + labels
                     + " labels, grouping labels and instance included; the limit is " + limits.labels()
                     + " (--limit.labels)");
         }
@@ -85,15 +85,15 @@ final class PushSizeCheck {
      */
     private int countWithGroupingLabels(List<Label> pushed) {
         int count = key.labels().size();
-        boolean instance = key.has(GroupingKey.NO_INSTANCE.name());
+        boolean hasInstance = key.hasLabel(GroupingKey.NO_INSTANCE.name());
         for (Label label : pushed) {
-            count += key.has(label.name()) ? 0 : 1;
-            instance |= label.name().equals(GroupingKey.NO_INSTANCE.name());
+            count += key.hasLabel(label.name()) ? 0 : 1;
+            hasInstance |= label.name().equals(GroupingKey.NO_INSTANCE.name());
         }
-        return count + (instance ? 0 : 1);
+        return count + (hasInstance ? 0 : 1);
     }
 
-    private static String shown(String text) {
-        return "\"" + Utf16.cut(text, SHOWN_CHARACTERS_MAX) + "\"";
+    private static String quoteTruncated(String text) {
+        return "\"" + Utf16.truncate(text, SHOWN_CHARACTERS_MAX) + "\"";
     }
 }

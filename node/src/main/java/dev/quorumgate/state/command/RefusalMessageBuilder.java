@@ -36,18 +36,18 @@ public final class RefusalMessageBuilder {
      * Returns the message: a single error by itself, or several as a list in the Pushgateway's format. Long errors are
      * truncated.
      */
-    public String text() {
+    public String build() {
         if (count == 1) {
-            return Utf16.cut(listed.get(0), LENGTH_MAX);
+            return Utf16.truncate(listed.get(0), LENGTH_MAX);
         }
-        StringBuilder text = new StringBuilder();
-        text.append(count).append(" error(s) occurred:");
+        StringBuilder message = new StringBuilder();
+        message.append(count).append(" error(s) occurred:");
         for (String reason : listed) {
-            text.append("\n* ").append(Utf16.cut(reason, LENGTH_MAX / LISTED_MAX));
+            message.append("\n* ").append(Utf16.truncate(reason, LENGTH_MAX / LISTED_MAX));
         }
         if (count > listed.size()) {
-            text.append("\n* and ").append(count - listed.size()).append(" more");
+            message.append("\n* and ").append(count - listed.size()).append(" more");
         }
-        return text.toString();
+        return message.toString();
     }
 }

@@ -42,16 +42,16 @@ public final class ReservedFamilies {
      * that a copy of a group can be pushed again.
      */
     public static boolean isSetByGateway(String name) {
-        return TimeFamilies.reserves(name) || name.startsWith(RUN_PREFIX);
+        return TimeFamilies.isReservedName(name) || name.startsWith(RUN_PREFIX);
     }
 
     /** Returns whether a name starts with the reserved prefix, either directly or after underscore escaping. */
-    static boolean isPrefixed(String name) {
+    static boolean hasReservedPrefix(String name) {
         int last = PREFIX.length() - 1;
-        return name.regionMatches(0, PREFIX, 0, last) && name.length() > last && isShownAsUnderscore(name.charAt(last));
+        return name.regionMatches(0, PREFIX, 0, last) && name.length() > last && escapesToUnderscore(name.charAt(last));
     }
 
-    private static boolean isShownAsUnderscore(char c) {
+    private static boolean escapesToUnderscore(char c) {
         return !((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == ':');
     }
 

@@ -19,7 +19,7 @@ final class ReservedNameRewriter {
 
     private ReservedNameRewriter() {}
 
-    static FamilyMetadata renamed(FamilyMetadata metric) {
+    static FamilyMetadata addExportedPrefix(FamilyMetadata metric) {
         return new FamilyMetadata(PREFIX + metric.name(), metric.type(), metric.help(), metric.unit());
     }
 
@@ -27,33 +27,33 @@ final class ReservedNameRewriter {
      * Renames the labels of a data point that are reserved or conflict with the grouping key. A grouping label would
      * otherwise overwrite the attribute with the same name, and merge distinct series.
      */
-    static PushedMetric withFreeLabels(PushedMetric point, MetricType type, GroupingKey key) {
-        if (point.labels().stream().noneMatch(label -> isTaken(label, type, key))) {
+    static PushedMetric renameReservedLabels(PushedMetric point, MetricType type, GroupingKey key) {
+        if (point.labels().stream().noneMatch(label -> isReservedLabel(label, type, key))) {
             return point;
         }
-        Set<String> used = new HashSet<>(key.names());
-        point.labels().forEach(label -> used.add(label.name()));
+        Set<String> usedNames = new HashSet<>(key.labelNames());
+        point.labels().forEach(label -> usedNames.add(label.name()));
         List<Label> labels = new ArrayList<>();
         for (Label label : point.labels()) {
             String name = label.name();
-            if (isTaken(label, type, key)) {
+            if (isReservedLabel(label, type, key)) {
                 do {
                     name = PREFIX + name;
-                } while (!used.add(name));
+                } while (!usedNames.add(name));
             }
             labels.add(new Label(name, label.value()));
         }
         return point.withLabels(labels);
     }
 
-    private static boolean isTaken(Label label, MetricType type, GroupingKey key) {
+    private static boolean isReservedLabel(Label label, MetricType type, GroupingKey key) {
         return switch (label.name()) {
             case "", "clearmode" -> true;
             case "le" -> type.hasBuckets();
             case "quantile" -> type == MetricType.SUMMARY;
             default ->
                 label.name().startsWith("__")
-                        || (key.has(label.name())
+                        || (key.hasLabel(label.name())
                                 && !label.value().isEmpty()
                                 && !key.labels().contains(label));
         };

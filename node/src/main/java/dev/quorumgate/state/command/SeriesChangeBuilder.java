@@ -19,46 +19,46 @@ public final class SeriesChangeBuilder {
 
     private final GroupingKey key;
     private final List<MetricFamily> items = new ArrayList<>();
-    private long count;
+    private long seriesCount;
 
     public SeriesChangeBuilder(GroupingKey key) {
         this.key = key;
     }
 
     /** Selects a whole family, including any series added before the command is applied. */
-    public void addAll(MetricFamily family) {
-        items.add(MetricFamily.empty(nameOf(family)));
-        count += family.metricCount();
+    public void addFamily(MetricFamily family) {
+        items.add(MetricFamily.empty(nameOnlyMetadata(family)));
+        seriesCount += family.metricCount();
     }
 
     /** Selects the series that satisfy a predicate. The predicate may read the cursor's labels. */
-    public void add(MetricFamily family, Predicate<MetricCursor> isChosen) {
+    public void addMatching(MetricFamily family, Predicate<MetricCursor> isSelected) {
         MetricFamily.Builder item = new MetricFamily.Builder();
-        int inItem = 0;
+        int seriesInItem = 0;
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (isChosen.test(metric)) {
+            if (isSelected.test(metric)) {
                 item.addLabels(metric);
-                count++;
-                if (++inItem == ITEM_SERIES_MAX || item.byteCount() >= ITEM_BYTES_MAX) {
-                    items.add(item.build(nameOf(family)));
-                    inItem = 0;
+                seriesCount++;
+                if (++seriesInItem == ITEM_SERIES_MAX || item.byteCount() >= ITEM_BYTES_MAX) {
+                    items.add(item.build(nameOnlyMetadata(family)));
+                    seriesInItem = 0;
                 }
             }
         }
-        if (inItem > 0) {
-            items.add(item.build(nameOf(family)));
+        if (seriesInItem > 0) {
+            items.add(item.build(nameOnlyMetadata(family)));
         }
     }
 
-    public long count() {
-        return count;
+    public long seriesCount() {
+        return seriesCount;
     }
 
-    public Command.ChangeSeries command(Command.SeriesAction action) {
+    public Command.ChangeSeries build(Command.SeriesAction action) {
         return new Command.ChangeSeries(key, action, items, OptionalLong.empty(), false);
     }
 
-    private static FamilyMetadata nameOf(MetricFamily family) {
+    private static FamilyMetadata nameOnlyMetadata(MetricFamily family) {
         return FamilyMetadata.of(family.name(), MetricType.UNTYPED);
     }
 }

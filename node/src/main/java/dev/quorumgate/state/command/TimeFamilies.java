@@ -30,38 +30,38 @@ public final class TimeFamilies {
             Optional.empty());
 
     /** The number of timestamp gauge series that each group exposes. */
-    public static final long EACH = 2;
+    public static final long SERIES_PER_GROUP = 2;
 
     private static final double NANOS_PER_SECOND = 1e9;
 
     private TimeFamilies() {}
 
-    public static boolean reserves(String name) {
+    public static boolean isReservedName(String name) {
         return name.equals(PUSH_TIME.name()) || name.equals(FAILURE_TIME.name());
     }
 
-    public static MetricFamily pushTime(GroupingKey key, long nanos) {
-        return gauge(PUSH_TIME, key, seconds(nanos));
+    public static MetricFamily pushTimeGauge(GroupingKey key, long nanos) {
+        return createGauge(PUSH_TIME, key, toSeconds(nanos));
     }
 
-    public static MetricFamily failureTime(GroupingKey key, long nanos) {
-        return gauge(FAILURE_TIME, key, seconds(nanos));
+    public static MetricFamily failureTimeGauge(GroupingKey key, long nanos) {
+        return createGauge(FAILURE_TIME, key, toSeconds(nanos));
     }
 
     /** Converts nanoseconds to the seconds that a gauge exposes, which loses some precision. */
-    public static double seconds(long nanos) {
+    public static double toSeconds(long nanos) {
         return nanos / NANOS_PER_SECOND;
     }
 
     /** Returns the sorted labels of a group's timestamp gauges. */
-    public static List<Label> labels(GroupingKey key) {
-        return withInstance(key.labels());
+    public static List<Label> seriesLabels(GroupingKey key) {
+        return withInstanceLabel(key.labels());
     }
 
     /**
      * Returns the sorted labels with {@code instance=""} inserted, unless they already have an {@code instance} label.
      */
-    static List<Label> withInstance(List<Label> sorted) {
+    static List<Label> withInstanceLabel(List<Label> sorted) {
         int instance = Collections.binarySearch(sorted, GroupingKey.NO_INSTANCE, Label.BY_NAME);
         if (instance >= 0) {
             return sorted;
@@ -72,7 +72,7 @@ public final class TimeFamilies {
     }
 
     /** Creates a gauge family with a single series that has the group's labels. */
-    public static MetricFamily gauge(FamilyMetadata metadata, GroupingKey key, double number) {
+    public static MetricFamily createGauge(FamilyMetadata metadata, GroupingKey key, double number) {
         // Metric.gauge (field 2) with Gauge.value (field 1, double).
         byte[] value = ByteBuffer.allocate(11)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -81,6 +81,6 @@ public final class TimeFamilies {
                 .put((byte) 0x09)
                 .putDouble(number)
                 .array();
-        return new MetricFamily.Builder().add(labels(key), value).build(metadata);
+        return new MetricFamily.Builder().add(seriesLabels(key), value).build(metadata);
     }
 }

@@ -21,8 +21,8 @@ public final class TypeConflictMessage {
         MetricCursor first = pushed.cursor();
         first.nextMetric();
         return "collected metric \"" + pushed.name() + "\" " + Label.format(first.labels()) + " is not a "
-                + otherType.name() + ": it is pushed as " + pushed.type().word() + ", and group " + otherGroup
-                + " holds it as " + otherType.word();
+                + otherType.name() + ": it is pushed as " + pushed.type().lowerCaseName() + ", and group " + otherGroup
+                + " holds it as " + otherType.lowerCaseName();
     }
 
     /** Rewords any type conflict in a failure reason for display, and leaves other text unchanged. */

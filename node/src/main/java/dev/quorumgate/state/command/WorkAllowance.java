@@ -25,9 +25,9 @@ public record WorkAllowance(
 
     private static final long STORED_BYTES_PER_STEP = 16;
 
-    public long stepsFor(MetricFamily family, boolean isAdded) {
+    public long workUnitsFor(MetricFamily family, boolean isAggregated) {
         return perFamily
                 + perSeries * family.metricCount()
-                + (isAdded ? perAddedByte * family.byteCount() : family.byteCount() / STORED_BYTES_PER_STEP);
+                + (isAggregated ? perAddedByte * family.byteCount() : family.byteCount() / STORED_BYTES_PER_STEP);
     }
 }

@@ -25,84 +25,84 @@ import java.util.Optional;
  */
 final class ConflictMessages {
     private final GroupsDelta groups;
-    private final boolean untypedFits;
+    private final boolean isUntypedCompatible;
     private final SortedTree<String, FamilyIndexEntry> byName;
-    private final DuplicateSearch duplicates;
+    private final DuplicateSearch duplicateSearch;
 
     ConflictMessages(GroupsDelta groups) {
         this.groups = groups;
-        this.untypedFits = groups.format().untypedFits();
-        this.byName = groups.names().byName();
-        this.duplicates = new DuplicateSeries(groups, groups.work());
+        this.isUntypedCompatible = groups.format().isUntypedCompatible();
+        this.byName = groups.nameIndex().byName();
+        this.duplicateSearch = new DuplicateSeriesSearch(groups, groups.workMeter());
     }
 
     /** Returns a message that explains why the group's family is not exposed. */
-    String of(GroupingKey key, MetricFamily family) {
+    String describeUnexposed(GroupingKey key, MetricFamily family) {
         return Optional.ofNullable(byName.get(family.name()))
-                .flatMap(named -> cause(named, key, family))
+                .flatMap(indexEntry -> describeCause(indexEntry, key, family))
                 .orElseGet(() -> "collected metric \"" + family.name()
                         + "\" conflicts with another metric of this push, or with a stored one");
     }
 
-    private Optional<String> cause(FamilyIndexEntry named, GroupingKey key, MetricFamily family) {
-        GroupFamily held = groups.held(key, family.name());
-        MetricType first = named.holders().get(0).type();
-        boolean isOfRightType = untypedFits ? named.exposes(family.type()) : first == family.type();
-        if (isOfRightType && (named.isWithheld() || named.earlierDuplicates(key) > 0)) {
-            return named.isWithheld() ? collision(named) : sharedSeries(named, key, held);
+    private Optional<String> describeCause(FamilyIndexEntry indexEntry, GroupingKey key, MetricFamily family) {
+        GroupFamily stored = groups.requireFamily(key, family.name());
+        MetricType firstType = indexEntry.groupsByType().get(0).type();
+        boolean isExposedType = isUntypedCompatible ? indexEntry.exposes(family.type()) : firstType == family.type();
+        if (isExposedType && (indexEntry.isWithheld() || indexEntry.earlierDuplicateCount(key) > 0)) {
+            return indexEntry.isWithheld() ? describeNameClash(indexEntry) : describeEarlierDuplicate(indexEntry, key, stored);
         }
-        List<GroupingKey> twins = untypedFits ? duplicates.ofOtherTypes(named, key, held, false) : List.of();
-        return twins.isEmpty()
-                ? contradicting(named, family.type())
+        List<GroupingKey> crossTypeDuplicates = isUntypedCompatible ? duplicateSearch.findWithCompatibleType(indexEntry, key, stored, false) : List.of();
+        return crossTypeDuplicates.isEmpty()
+                ? findTypeConflict(indexEntry, family.type())
                         .map(other ->
                                 TypeConflictMessage.format(family, other.byKey().firstKey(), other.type()))
-                : Optional.of(collectedBefore(held, twins.get(0)));
+                : Optional.of(formatDuplicateMessage(stored, crossTypeDuplicates.get(0)));
     }
 
     /** Returns the groups that use the metric name with a different type, preferring an incompatible type. */
-    private Optional<FamilyIndexEntry.Holders> contradicting(FamilyIndexEntry named, MetricType type) {
-        return named.holders().stream()
+    private Optional<FamilyIndexEntry.TypedGroups> findTypeConflict(FamilyIndexEntry indexEntry, MetricType type) {
+        return indexEntry.groupsByType().stream()
                 .filter(each -> each.type() != type)
-                .min(Comparator.comparing(each -> untypedFits && each.type().fits(type)));
+                .min(Comparator.comparing(each -> isUntypedCompatible && each.type().isCompatibleWith(type)));
     }
 
     /** Returns the message for a push that would hide a series that the group {@code other} already exposed. */
-    String takenFrom(GroupingKey key, GroupingKey other, String name) {
-        return collectedBefore(groups.held(key, name), other);
+    String describeHiddenSeries(GroupingKey key, GroupingKey other, String name) {
+        return formatDuplicateMessage(groups.requireFamily(key, name), other);
     }
 
-    private Optional<String> sharedSeries(FamilyIndexEntry named, GroupingKey key, GroupFamily held) {
-        for (GroupingKey duplicate : duplicates.ofSameType(named, key, held, false)) {
-            GroupFamily other = groups.held(duplicate, named.name());
-            if (other.heldSince() < held.heldSince()) {
-                return Optional.of(collectedBefore(held, duplicate));
+    private Optional<String> describeEarlierDuplicate(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily stored) {
+        for (GroupingKey duplicate : duplicateSearch.findWithSameType(indexEntry, key, stored, false)) {
+            GroupFamily other = groups.requireFamily(duplicate, indexEntry.name());
+            if (other.createdSequence() < stored.createdSequence()) {
+                return Optional.of(formatDuplicateMessage(stored, duplicate));
             }
         }
         return Optional.empty();
     }
 
-    private String collectedBefore(GroupFamily held, GroupingKey holder) {
-        return "collected metric \"" + held.name() + "\" "
-                + Label.format(firstShared(held, groups.held(holder, held.name())))
+    private String formatDuplicateMessage(GroupFamily stored, GroupingKey holder) {
+        return "collected metric \"" + stored.name() + "\" "
+                + Label.format(findFirstSharedSeries(stored, groups.requireFamily(holder, stored.name())))
                 + " was collected before with the same name and label values: group " + holder
                 + " holds this series";
     }
 
-    private Optional<String> collision(FamilyIndexEntry named) {
-        return NameClashResolver.of(named, byName).stream()
-                .filter(other -> NameClashResolver.precedes(other, named))
+    private Optional<String> describeNameClash(FamilyIndexEntry indexEntry) {
+        return NameClashResolver.findClashes(indexEntry, byName).stream()
+                .filter(other -> NameClashResolver.precedes(other, indexEntry))
                 .findFirst()
-                .map(other -> NameClashes.describe(named.name(), named.type(), other.name(), other.type())
-                        + " in group " + other.exposed().get(0).byKey().firstKey());
+                .map(other -> NameClashes.formatCollision(indexEntry.name(), indexEntry.type(), other.name(), other.type())
+                        + " in group " + other.exposedGroups().get(0).byKey().firstKey());
     }
 
-    private List<Label> firstShared(GroupFamily one, GroupFamily other) {
-        boolean isSmaller = one.metricCount() <= other.metricCount();
-        MetricFamily family = (isSmaller ? one : other).family();
-        SeriesFinder inOther = new SeriesFinder(isSmaller ? other : one);
+    private List<Label> findFirstSharedSeries(GroupFamily first, GroupFamily second) {
+        boolean isSmaller = first.metricCount() <= second.metricCount();
+        MetricFamily family = (isSmaller ? first : second).family();
+        SeriesFinder largerFinder = new SeriesFinder(isSmaller ? second : first);
         for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
-            if (inOther.has(metric)) {
-                groups.work().spendExcused(0, inOther.takeWork());
+            if (largerFinder.contains(metric)) {
+                groups.workMeter().spendExempt(0, largerFinder.getAndResetWork());
                 return metric.labels();
             }
         }

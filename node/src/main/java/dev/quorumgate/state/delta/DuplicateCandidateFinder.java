@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * series usually yield the same keys, so labels are decoded only where they differ. Single-use.
  */
 final class DuplicateCandidateFinder {
-    private static final long LOOK_UP_STEPS = 6;
+    private static final long LOOKUP_STEPS = 6;
     private static final long FIRST_TRIAL_STEPS = 256;
 
     private final GroupsDelta groups;
     private final SortedTree<GroupingKey, Integer> holders;
-    private final List<String> ownNames;
+    private final List<String> keyLabelNames;
     private final String name;
     private final MetricCursor series;
     private final MetricCursor previous;
@@ -38,18 +38,18 @@ final class DuplicateCandidateFinder {
     private boolean hasPrevious;
 
     /** The sets of grouping label names that are subsets of the previous series' label names. */
-    private List<LabelNameSets.Contained> sets = List.of();
+    private List<LabelNameSets.Subset> labelSubsets = List.of();
 
     /**
-     * For each element of {@link #sets}, the group that could contain the previous series, or null if that group lacks
+     * For each element of {@link #labelSubsets}, the group that could contain the previous series, or null if that group lacks
      * the family.
      */
-    private @Nullable Candidate[] candidateOfSet = {};
+    private @Nullable Candidate[] candidateBySubset = {};
 
     /** For each label of the current series, whether its value differs from the previous series. */
     private boolean[] isChanged = {};
 
-    private long work;
+    private long workBytes;
 
     /** A group that has a family of the same name, and may therefore contain a duplicate series. */
     private static final class Candidate {
@@ -62,12 +62,12 @@ final class DuplicateCandidateFinder {
     }
 
     DuplicateCandidateFinder(
-            GroupsDelta groups, SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily held) {
+            GroupsDelta groups, SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily family) {
         this.groups = groups;
         this.holders = holders;
-        this.ownNames = key.names();
-        this.name = held.name();
-        this.series = held.family().cursor();
+        this.keyLabelNames = key.labelNames();
+        this.name = family.name();
+        this.series = family.family().cursor();
         this.previous = new MetricCursor();
         this.hasSeries = series.nextMetric();
     }
@@ -77,8 +77,8 @@ final class DuplicateCandidateFinder {
     }
 
     /** Returns the work done so far, in bytes as counted by {@link EntryWorkMeter}. */
-    long work() {
-        return work;
+    long workBytes() {
+        return workBytes;
     }
 
     /** Returns the sorted keys of the groups in which a duplicate series has been found so far. */
@@ -91,21 +91,21 @@ final class DuplicateCandidateFinder {
 
     /** Advances the search, usually by one series. */
     void advance() {
-        work += EntryWorkMeter.STEP_BYTES / 2 + series.valueStart() - series.labelsStart();
-        if (!compareWithPrevious() && !findSets()) {
+        workBytes += EntryWorkMeter.BYTES_PER_UNIT / 2 + series.valueStart() - series.labelsStart();
+        if (!compareLabelsWithPrevious() && !tryFindLabelSubsets()) {
             return;
         }
         List<Label> labels = List.of();
-        for (int i = 0; i < sets.size(); i++) {
-            work += sets.get(i).size();
-            if (sets.get(i).hasAnyOf(isChanged)) {
-                labels = labels.isEmpty() ? decodedLabels() : labels;
-                candidateOfSet[i] = candidate(sets.get(i).keyFrom(labels));
+        for (int i = 0; i < labelSubsets.size(); i++) {
+            workBytes += labelSubsets.get(i).size();
+            if (labelSubsets.get(i).containsMarkedLabel(isChanged)) {
+                labels = labels.isEmpty() ? decodeLabels() : labels;
+                candidateBySubset[i] = findCandidate(labelSubsets.get(i).toGroupingKey(labels));
             }
-            Candidate candidate = candidateOfSet[i];
+            Candidate candidate = candidateBySubset[i];
             if (candidate != null && !candidate.isDuplicate) {
-                candidate.isDuplicate = candidate.finder.has(series);
-                work += candidate.finder.takeWork();
+                candidate.isDuplicate = candidate.finder.contains(series);
+                workBytes += candidate.finder.getAndResetWork();
             }
         }
         previous.moveTo(series);
@@ -116,7 +116,7 @@ final class DuplicateCandidateFinder {
     /**
      * Returns whether the current and previous series have the same label names, and if so, updates {@link #isChanged}.
      */
-    private boolean compareWithPrevious() {
+    private boolean compareLabelsWithPrevious() {
         if (!hasPrevious) {
             return false;
         }
@@ -144,37 +144,37 @@ final class DuplicateCandidateFinder {
     }
 
     /**
-     * Computes {@link #sets} for the current series' label names. Returns false if the attempt exceeds its work budget;
+     * Computes {@link #labelSubsets} for the current series' label names. Returns false if the attempt exceeds its work budget;
      * the next attempt then gets a larger budget.
      */
-    private boolean findSets() {
+    private boolean tryFindLabelSubsets() {
         hasPrevious = false;
-        List<String> names = decodedLabels().stream().map(Label::name).toList();
-        WorkBudget trial =
-                new WorkBudget(FIRST_TRIAL_STEPS + groups.containedSets().stepsOfFailedTrials());
-        sets = groups.containedSets().of(names, ownNames, trial);
-        work += trial.spent() * EntryWorkMeter.STEP_BYTES;
-        candidateOfSet = new Candidate[sets.size()];
+        List<String> names = decodeLabels().stream().map(Label::name).toList();
+        WorkBudget budget =
+                new WorkBudget(FIRST_TRIAL_STEPS + groups.labelSubsets().abortedSearchWork());
+        labelSubsets = groups.labelSubsets().findSubsets(names, keyLabelNames, budget);
+        workBytes += budget.unitsSpent() * EntryWorkMeter.BYTES_PER_UNIT;
+        candidateBySubset = new Candidate[labelSubsets.size()];
         isChanged = new boolean[names.size()];
         Arrays.fill(isChanged, true);
-        return !trial.isExceeded();
+        return !budget.isExceeded();
     }
 
-    private List<Label> decodedLabels() {
+    private List<Label> decodeLabels() {
         List<Label> labels = series.labels();
-        work += labels.size() * EntryWorkMeter.STEP_BYTES / 2;
+        workBytes += labels.size() * EntryWorkMeter.BYTES_PER_UNIT / 2;
         return labels;
     }
 
-    private @Nullable Candidate candidate(GroupingKey key) {
-        work += (LOOK_UP_STEPS + key.labels().size()) * EntryWorkMeter.STEP_BYTES + 4L * key.encoded().length;
-        Candidate known = candidates.get(key);
-        if (known == null && holders.get(key) != null) {
-            GroupFamily other = groups.held(key, name);
-            work += DuplicateSeries.workToRead(other);
-            known = new Candidate(new SeriesFinder(other));
-            candidates.put(key, known);
+    private @Nullable Candidate findCandidate(GroupingKey key) {
+        workBytes += (LOOKUP_STEPS + key.labels().size()) * EntryWorkMeter.BYTES_PER_UNIT + 4L * key.encoded().length;
+        Candidate candidate = candidates.get(key);
+        if (candidate == null && holders.get(key) != null) {
+            GroupFamily other = groups.requireFamily(key, name);
+            workBytes += DuplicateSeriesSearch.estimateReadCost(other);
+            candidate = new Candidate(new SeriesFinder(other));
+            candidates.put(key, candidate);
         }
-        return known;
+        return candidate;
     }
 }

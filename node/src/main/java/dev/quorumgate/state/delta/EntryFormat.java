@@ -23,13 +23,13 @@ public final class EntryFormat {
     private static final int METRIC_NAMES_MAX_OF_FORMAT_7 = 50_000;
 
     private final int number;
-    private final boolean untypedFits;
-    private final boolean keepsHistory;
+    private final boolean isUntypedCompatible;
+    private final boolean supportsHistoryAndTrash;
 
-    private EntryFormat(int number, boolean untypedFits, boolean keepsHistory) {
+    private EntryFormat(int number, boolean isUntypedCompatible, boolean supportsHistoryAndTrash) {
         this.number = number;
-        this.untypedFits = untypedFits;
-        this.keepsHistory = keepsHistory;
+        this.isUntypedCompatible = isUntypedCompatible;
+        this.supportsHistoryAndTrash = supportsHistoryAndTrash;
     }
 
     /**
@@ -38,7 +38,7 @@ public final class EntryFormat {
      */
     public static EntryFormat of(StateView view, Batch batch) {
         return new EntryFormat(
-                Math.max(batch.format(), view.format()),
+                Math.max(batch.format(), view.logFormat()),
                 batch.format() >= LogFormat.IMPORTS,
                 batch.format() >= LogFormat.HISTORY || !view.history().isEmpty());
     }
@@ -47,22 +47,22 @@ public final class EntryFormat {
      * Returns whether untyped families are compatible with counters and gauges of the same name. In older entries, they
      * conflict with every other type.
      */
-    public boolean untypedFits() {
-        return untypedFits;
+    public boolean isUntypedCompatible() {
+        return isUntypedCompatible;
     }
 
     /**
      * Returns whether each job's push history is recorded, and deleted groups go to the trash. Older entries do
      * neither.
      */
-    public boolean keepsHistory() {
-        return keepsHistory;
+    public boolean supportsHistoryAndTrash() {
+        return supportsHistoryAndTrash;
     }
 
     /**
      * Returns whether {@link EntryWorkMeter} enforces limits. Older entries only count their work, and keep no backlog.
      */
-    public boolean boundsWork() {
+    public boolean enforcesWorkLimits() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -78,7 +78,7 @@ public final class EntryFormat {
      * Returns whether a large deletion spans several entries, and skips the groups that are pushed in the meantime.
      * Older entries delete everything at once.
      */
-    public boolean deletesInSteps() {
+    public boolean supportsMultiEntryDeletion() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -94,12 +94,12 @@ public final class EntryFormat {
      * Returns whether aggregation updates individual series and can drop labels. Older entries copy the whole family,
      * in {@code LegacySums}.
      */
-    public boolean addsBySeries() {
+    public boolean aggregatesPerSeries() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Returns whether each family stores its own expiry clock reading. Older entries store none. */
-    public boolean expiresSeries() {
+    public boolean supportsSeriesExpiry() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -107,12 +107,12 @@ public final class EntryFormat {
      * Returns whether an idempotency key applies only while a rule aggregates the push. Older entries also deduplicate
      * a push that would replace its group.
      */
-    public boolean keysNeedASum() {
+    public boolean dedupesOnlyAggregatedPushes() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
     /** Returns whether the idempotency key of a push to the admin port is honored. Older entries ignore it. */
-    public boolean takesOperatorKeys() {
+    public boolean supportsAdminIdempotencyKeys() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -121,9 +121,9 @@ public final class EntryFormat {
      * when its group is replaced or deleted, and a deletion cannot be rejected. Format 7 has a lower limit, which also
      * applies to a single push. Older entries have no limit.
      */
-    public int metricNamesMax(int pushed) {
+    public int metricNamesMax(int pushedNames) {
         if (number >= LogFormat.FITTING_KEYS) {
-            return Math.max(pushed, METRIC_NAMES_MAX);
+            return Math.max(pushedNames, METRIC_NAMES_MAX);
         }
         return number >= LogFormat.BOUNDED_WORK ? METRIC_NAMES_MAX_OF_FORMAT_7 : Integer.MAX_VALUE;
     }
@@ -132,7 +132,7 @@ public final class EntryFormat {
      * Returns whether the search for duplicate series counts toward the entry's work limit. Older entries have a
      * separate limit, in {@link LegacyDuplicateSearch}.
      */
-    public boolean countsComparisons() {
+    public boolean metersDuplicateSearch() {
         return number >= LogFormat.BOUNDED_WORK;
     }
 
@@ -145,15 +145,15 @@ public final class EntryFormat {
     }
 
     /** Returns how many push intervals are kept per job. Older entries keep fewer. */
-    public PushHistory.Depth historyDepth() {
-        return number >= LogFormat.BOUNDED_WORK ? PushHistory.Depth.FULL : PushHistory.Depth.OF_FORMAT_6;
+    public PushHistory.Retention historyDepth() {
+        return number >= LogFormat.BOUNDED_WORK ? PushHistory.Retention.FULL : PushHistory.Retention.OF_FORMAT_6;
     }
 
     /**
      * Returns whether every series must carry all labels of its grouping key. Older entries add series of any instance
      * to a group with {@code instance=""}.
      */
-    public boolean fitsKeysToSeries() {
+    public boolean enforcesGroupingLabels() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -161,20 +161,20 @@ public final class EntryFormat {
      * Returns whether the view's grouping keys must be repaired, because this is the first entry that requires every
      * series to carry its grouping labels.
      */
-    public boolean repairs(StateView view) {
-        return fitsKeysToSeries() && view.format() < LogFormat.FITTING_KEYS;
+    public boolean needsKeyRepair(StateView view) {
+        return enforcesGroupingLabels() && view.logFormat() < LogFormat.FITTING_KEYS;
     }
 
     /**
      * Returns whether an export's metrics are stored in name order. In older entries, a metric can hide another that
      * the same export has just stored.
      */
-    public boolean sortsExports() {
+    public boolean sortsExportedMetrics() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
     /** Returns whether a total accepts histograms with different bucket bounds. Older entries reject them. */
-    public boolean mixesBuckets() {
+    public boolean supportsBucketChanges() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -182,7 +182,7 @@ public final class EntryFormat {
      * Returns whether exports are attributed to processes, and an evicted sender leaves a tombstone. In older entries,
      * each export is a run.
      */
-    public boolean knowsProcesses() {
+    public boolean supportsProcessTracking() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -190,7 +190,7 @@ public final class EntryFormat {
      * Returns whether jobs have counters for their runs and evaluated pushes, and runs outlive their groups. Older
      * entries support neither.
      */
-    public boolean keepsLedgers() {
+    public boolean supportsRunCounters() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -198,7 +198,7 @@ public final class EntryFormat {
      * Returns whether a ping that reuses an earlier run's ID can belong to a new run. Older entries treat it as a retry
      * for longer.
      */
-    public boolean noticesReusedRunIds() {
+    public boolean detectsReusedRunIds() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -214,7 +214,7 @@ public final class EntryFormat {
      * Returns whether a failure condition can refer to the sum or count of a pushed histogram or summary. Older entries
      * compare only family names.
      */
-    public boolean judgesSumsAndCounts() {
+    public boolean supportsSumCountConditions() {
         return number >= LogFormat.FITTING_KEYS;
     }
 
@@ -230,12 +230,12 @@ public final class EntryFormat {
      * Returns whether each group tracks its run intervals, for which an empty POST is not a run. In older entries,
      * every push is a run.
      */
-    public boolean keepsPace() {
+    public boolean supportsRunIntervals() {
         return number >= LogFormat.CHECKS;
     }
 
     /** Returns whether ping settings are stored per group. Format 8 stores them per job. */
-    public boolean keepsSettingsInGroups() {
+    public boolean supportsGroupPingSettings() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -243,7 +243,7 @@ public final class EntryFormat {
      * Returns whether runs record their host names, and a failed process is kept until its host runs again. Older
      * entries ignore hosts.
      */
-    public boolean keepsHosts() {
+    public boolean supportsRunHosts() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -259,12 +259,12 @@ public final class EntryFormat {
      * Returns whether a failure condition treats a counter that a process has not sent as 0. In older entries, the
      * condition is then not met.
      */
-    public boolean judgesUnsentCounters() {
+    public boolean treatsUnsentCountersAsZero() {
         return number >= LogFormat.CHECKS;
     }
 
     /** Returns whether every group tombstone is kept until the leader prunes it. Format 8 keeps only a few per job. */
-    public boolean keepsAllGoneGroups() {
+    public boolean keepsAllGroupTombstones() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -272,7 +272,7 @@ public final class EntryFormat {
      * Returns whether a last-value metric can have any type and temporality. Older entries allow only gauges and
      * cumulative counters.
      */
-    public boolean hasLevelsOfAnyType() {
+    public boolean supportsLastValueOfAnyType() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -280,7 +280,7 @@ public final class EntryFormat {
      * Returns whether a process inherits values only from the process that it names as its parent. Format 8 uses the
      * first process with the same start time.
      */
-    public boolean needsProofOfAFork() {
+    public boolean requiresParentPidForFork() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -288,7 +288,7 @@ public final class EntryFormat {
      * Returns whether exports are compared with earlier exports, to warn about shifting start times and
      * indistinguishable processes. For these cases, older entries have only the receiving node's warnings.
      */
-    public boolean comparesExports() {
+    public boolean detectsAmbiguousExports() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -296,7 +296,7 @@ public final class EntryFormat {
      * Returns whether a pushed summary can share its name with an exported histogram, and vice versa. Older entries
      * reject the push.
      */
-    public boolean sharesNamesWithExports() {
+    public boolean reconcilesDistributionTypes() {
         return number >= LogFormat.CHECKS;
     }
 
@@ -312,7 +312,7 @@ public final class EntryFormat {
      * Returns whether any export renews all of a process's contributions to gauge sums. In older entries, each series
      * must be resent.
      */
-    public boolean gaugesFollowProcesses() {
+    public boolean supportsProcessGauges() {
         return number >= LogFormat.PROCESS_GAUGES;
     }
 
@@ -320,7 +320,7 @@ public final class EntryFormat {
      * Returns whether summaries stored as histograms are still recognized once the exports that caused the conversion
      * are gone. In older entries, the converted groups block each other's pushes.
      */
-    public boolean recognizesFormerSummaries() {
+    public boolean detectsConvertedSummaries() {
         return number >= LogFormat.PROCESS_GAUGES;
     }
 
@@ -341,7 +341,7 @@ public final class EntryFormat {
     }
 
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
-    public int stored() {
+    public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;
     }
 }

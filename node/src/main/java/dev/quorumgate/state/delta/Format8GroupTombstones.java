@@ -11,7 +11,7 @@ final class Format8GroupTombstones {
     /**
      * The maximum number of tombstones per job. Groups with and without problems in their runs are counted separately.
      */
-    private static final int EACH_MAX = 10;
+    private static final int TOMBSTONES_PER_STATUS_MAX = 10;
 
     private static final long BYTES_MAX = 2 << 20;
     private static final long LATER_RUN_NANOS = Duration.ofHours(1).toNanos();
@@ -19,29 +19,29 @@ final class Format8GroupTombstones {
     private Format8GroupTombstones() {}
 
     /** Adds a tombstone for the group, and evicts tombstones that exceed the count or size limit. */
-    static GroupTombstones admitting(GroupTombstones gone, Group group) {
-        if (!GroupTombstones.fits(group)) {
-            return gone;
+    static GroupTombstones addAndEvict(GroupTombstones tombstones, Group group) {
+        if (!GroupTombstones.isKeyWithinLimit(group)) {
+            return tombstones;
         }
-        GroupTombstones next = gone.withRunsOf(group);
-        List<Group> all = next.ofJob(group.key().job());
-        List<Group> alike = all.stream()
-                .filter(each -> each.runs().hasTrouble() == group.runs().hasTrouble())
+        GroupTombstones next = tombstones.withRunsOf(group);
+        List<Group> jobTombstones = next.tombstonesForJob(group.key().job());
+        List<Group> sameStatus = jobTombstones.stream()
+                .filter(each -> each.runs().isFailedOrUnfinished() == group.runs().isFailedOrUnfinished())
                 .sorted(GroupTombstones.OLDEST_FIRST)
                 .toList();
-        if (alike.size() > EACH_MAX) {
+        if (sameStatus.size() > TOMBSTONES_PER_STATUS_MAX) {
             // Keep the oldest start pings, because they reveal containers that keep crashing.
-            boolean isStillBad = group.runs().hasTrouble()
-                    && all.stream()
-                            .allMatch(each -> each.runs().hasTrouble()
-                                    || each.pushSequence() < alike.get(0).pushSequence()
+            boolean isStillFailing = group.runs().isFailedOrUnfinished()
+                    && jobTombstones.stream()
+                            .allMatch(each -> each.runs().isFailedOrUnfinished()
+                                    || each.pushSequence() < sameStatus.get(0).pushSequence()
                                     || !Format8HostName.of(each.key())
-                                            .doesTheWorkOf(Format8HostName.of(
-                                                    alike.get(0).key())));
-            next = dropping(next, alike.get(isStillBad ? EACH_MAX - 1 : 0));
+                                            .hasSameWorkload(Format8HostName.of(
+                                                    sameStatus.get(0).key())));
+            next = evict(next, sameStatus.get(isStillFailing ? TOMBSTONES_PER_STATUS_MAX - 1 : 0));
         }
         while (next.bytes() > BYTES_MAX) {
-            next = dropping(next, Objects.requireNonNull(next.byWorth().firstKey()));
+            next = evict(next, Objects.requireNonNull(next.evictionOrder().firstKey()));
         }
         return next;
     }
@@ -50,23 +50,23 @@ final class Format8GroupTombstones {
      * Evicts a tombstone together with the failed containers that it superseded, which would otherwise count as failing
      * again.
      */
-    private static GroupTombstones dropping(GroupTombstones gone, Group group) {
-        GroupTombstones next = gone.without(group.key());
-        for (Group older : group.runs().hasTrouble()
+    private static GroupTombstones evict(GroupTombstones tombstones, Group group) {
+        GroupTombstones next = tombstones.without(group.key());
+        for (Group older : group.runs().isFailedOrUnfinished()
                 ? List.<Group>of()
-                : next.ofJob(group.key().job())) {
-            if (older.runs().hasTrouble() && older.pushSequence() < group.since() && makesUpFor(group, older)) {
+                : next.tombstonesForJob(group.key().job())) {
+            if (older.runs().isFailedOrUnfinished() && older.pushSequence() < group.createdSequence() && supersedes(group, older)) {
                 next = next.without(older.key());
             }
         }
         return next;
     }
 
-    private static boolean makesUpFor(Group good, Group bad) {
-        Format8HostName later = Format8HostName.of(good.key());
-        Format8HostName earlier = Format8HostName.of(bad.key());
+    private static boolean supersedes(Group succeeded, Group failed) {
+        Format8HostName later = Format8HostName.of(succeeded.key());
+        Format8HostName earlier = Format8HostName.of(failed.key());
         return earlier.isGenerated()
-                && later.doesTheWorkOf(earlier)
-                && (!earlier.cronJob().isEmpty() || good.firstRunNanos() - bad.firstRunNanos() >= LATER_RUN_NANOS);
+                && later.hasSameWorkload(earlier)
+                && (!earlier.cronJob().isEmpty() || succeeded.firstRunNanos() - failed.firstRunNanos() >= LATER_RUN_NANOS);
     }
 }

@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 /**
  * The host identity inferred from a group's grouping labels. Used only to replay log format 8.
  *
- * @param role the labels that do not identify the host, and that the workload's next container therefore shares
+ * @param workloadKey the labels that do not identify the host, and that the workload's next container therefore shares
  * @param isGenerated true if a label value was generated for a single container or run
  * @param cronJob the name and index of the Kubernetes CronJob, or empty if the host is not a CronJob pod
- * @param slot the CronJob pod's scheduled time, which its retries share
+ * @param scheduledTime the CronJob pod's scheduled time, which its retries share
  */
-record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, String slot) {
+record Format8HostName(GroupingKey workloadKey, boolean isGenerated, String cronJob, String scheduledTime) {
     private static final Set<String> LABELS = Set.of(
             "instance",
             "host",
@@ -38,33 +38,33 @@ record Format8HostName(GroupingKey role, boolean isGenerated, String cronJob, St
     private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
     private static final int LENGTH_MAX = 253;
 
-    boolean doesTheWorkOf(Format8HostName other) {
-        return role.equals(other.role) && cronJob.equals(other.cronJob);
+    boolean hasSameWorkload(Format8HostName other) {
+        return workloadKey.equals(other.workloadKey) && cronJob.equals(other.cronJob);
     }
 
     static Format8HostName of(GroupingKey key) {
-        List<Label> role = new ArrayList<>();
+        List<Label> workloadLabels = new ArrayList<>();
         boolean isGenerated = false;
         String cronJob = "";
-        String slot = "";
+        String scheduledTime = "";
         for (Label label : key.labels()) {
             String value =
                     label.name().equals(GroupingKey.JOB) || label.value().length() > LENGTH_MAX ? "" : label.value();
             Matcher pod = CRON_POD.matcher(value);
             if (pod.matches()) {
                 cronJob = pod.group(1) + pod.group(3);
-                slot = pod.group(2);
+                scheduledTime = pod.group(2);
                 isGenerated = true;
             } else if (LABELS.contains(label.name())) {
                 isGenerated |= GENERATED.matcher(value).find();
             } else {
-                role.add(label);
+                workloadLabels.add(label);
             }
         }
         // Each pod may be scheduled on a different Kubernetes node.
         boolean hasPod = !cronJob.isEmpty();
-        role.removeIf(
+        workloadLabels.removeIf(
                 label -> hasPod && (label.name().equals("node") || label.name().equals("node_name")));
-        return new Format8HostName(GroupingKey.of(role), isGenerated, cronJob, slot);
+        return new Format8HostName(GroupingKey.of(workloadLabels), isGenerated, cronJob, scheduledTime);
     }
 }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupScan {
     /** The lowest possible grouping key, because a job name is never empty. */
-    public static final GroupingKey FIRST = GroupingKey.ofJob("\0");
+    public static final GroupingKey FIRST_KEY = GroupingKey.ofJob("\0");
 
     /** The cost of visiting a group, which is usually a CPU cache miss. */
     private static final long VISIT_STEPS = 1;
 
     private final GroupsDelta delta;
     private final long pauseAtSteps;
-    private @Nullable GroupingKey next;
+    private @Nullable GroupingKey resumeKey;
 
     /**
      * Creates a scan.
@@ -36,12 +36,12 @@ public final class GroupScan {
     /**
      * Scans the groups, starting at the key {@code from}. The visitor may modify the group that it receives.
      *
-     * @param isWanted a filter that is tested before the selector, whose patterns may be slow
+     * @param prefilter a filter that is tested before the selector, whose patterns may be slow
      * @return the key at which to resume, or empty if the scan is complete
      */
     public Optional<GroupingKey> run(
-            GroupSelector selector, GroupingKey from, Predicate<Group> isWanted, Consumer<Group> visitor) {
-        Optional<String> job = selector.onlyJob();
+            GroupSelector selector, GroupingKey from, Predicate<Group> prefilter, Consumer<Group> visitor) {
+        Optional<String> job = selector.exactJobName();
         GroupingKey first = job.map(GroupingKey::ofJob)
                 .filter(lowest -> lowest.compareTo(from) > 0)
                 .orElse(from);
@@ -49,16 +49,16 @@ public final class GroupScan {
             if (job.isPresent() && !key.job().equals(job.get())) {
                 return false;
             }
-            if (delta.work().hasUsed(pauseAtSteps)) {
-                next = key;
+            if (delta.workMeter().hasUsedUnits(pauseAtSteps)) {
+                resumeKey = key;
                 return false;
             }
-            delta.work().spendExcused(VISIT_STEPS, 0);
-            if (isWanted.test(group) && delta.matching().matches(selector, key)) {
+            delta.workMeter().spendExempt(VISIT_STEPS, 0);
+            if (prefilter.test(group) && delta.matcher().matches(selector, key)) {
                 visitor.accept(group);
             }
             return true;
         });
-        return Optional.ofNullable(next);
+        return Optional.ofNullable(resumeKey);
     }
 }

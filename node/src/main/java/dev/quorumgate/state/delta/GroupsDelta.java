@@ -38,30 +38,30 @@ public final class GroupsDelta {
     private static final long FAMILY_STEPS = 4;
 
     /** The work per byte of a group's run history, which is hashed in small chunks before and after each change. */
-    private static final long RUNS_HASHED = 4;
+    private static final long RUN_HASH_WORK_PER_BYTE = 4;
 
     private final EntryFormat format;
     private final EntryWorkMeter work;
-    private final SelectorMatcher matching;
-    private final LabelSubsetCache containedSets = new LabelSubsetCache(this::labelNameSets);
-    private final NameIndexDelta names;
+    private final SelectorMatcher matcher;
+    private final LabelSubsetCache labelSubsets = new LabelSubsetCache(this::labelNameSets);
+    private final NameIndexDelta nameIndex;
     private SortedTree<GroupingKey, Group> byKey;
     private LabelNameSets labelNameSets;
 
     /** The tree path of the last group lookup, used as a hint because a push looks up its group several times. */
-    private @Nullable TreePath<GroupingKey, ?> lastGroup;
+    private @Nullable TreePath<GroupingKey, ?> lastGroupPath;
 
-    /** The state hash, excluding the changes to {@link #names}. */
+    /** The state hash, excluding the changes to {@link #nameIndex}. */
     private long stateHash;
 
     private long seriesCount;
     private ActiveRules rules;
     private Backlog backlog;
 
-    /** A snapshot of the working copy, to which {@link #restore} rolls back. */
+    /** A snapshot of the working copy, to which {@link #rollBackTo} rolls back. */
     public record Savepoint(
             SortedTree<GroupingKey, Group> byKey,
-            NameIndexDelta.Savepoint names,
+            NameIndexDelta.Savepoint nameIndex,
             LabelNameSets labelNameSets,
             long stateHash,
             long seriesCount,
@@ -70,9 +70,9 @@ public final class GroupsDelta {
 
     public GroupsDelta(StateView base, EntryFormat format) {
         this.format = format;
-        this.work = new EntryWorkMeter(format.boundsWork(), format.workAllowance());
-        this.matching = new MeteredSelectorMatcher(work);
-        this.backlog = format.boundsWork() && !base.backlog().isKept() ? Backlog.EMPTY : base.backlog();
+        this.work = new EntryWorkMeter(format.enforcesWorkLimits(), format.workAllowance());
+        this.matcher = new MeteredSelectorMatcher(work);
+        this.backlog = format.enforcesWorkLimits() && !base.backlog().isEnabled() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
         this.labelNameSets = base.labelNameSets();
         this.stateHash = base.position().stateHash()
@@ -82,23 +82,23 @@ public final class GroupsDelta {
                 - base.storedFormat();
         this.rules = base.rules();
         this.seriesCount = base.seriesCount();
-        this.names = new NameIndexDelta(this, base.byName());
+        this.nameIndex = new NameIndexDelta(this, base.byName());
     }
 
     public EntryFormat format() {
         return format;
     }
 
-    public EntryWorkMeter work() {
+    public EntryWorkMeter workMeter() {
         return work;
     }
 
-    public SelectorMatcher matching() {
-        return matching;
+    public SelectorMatcher matcher() {
+        return matcher;
     }
 
-    LabelSubsetCache containedSets() {
-        return containedSets;
+    LabelSubsetCache labelSubsets() {
+        return labelSubsets;
     }
 
     public Backlog backlog() {
@@ -109,8 +109,8 @@ public final class GroupsDelta {
         backlog = next;
     }
 
-    public NameIndexDelta names() {
-        return names;
+    public NameIndexDelta nameIndex() {
+        return nameIndex;
     }
 
     LabelNameSets labelNameSets() {
@@ -130,21 +130,21 @@ public final class GroupsDelta {
     }
 
     /** Returns an error message if the key is too long to match against the patterns of the active or pending rules. */
-    public Optional<String> tooLong(GroupingKey key) {
+    public Optional<String> checkKeyLength(GroupingKey key) {
         return rules.document()
-                .tooLong(key)
-                .or(() -> backlog.rules().flatMap(next -> next.document().tooLong(key)));
+                .checkKeyLength(key)
+                .or(() -> backlog.rules().flatMap(next -> next.document().checkKeyLength(key)));
     }
 
     /** Counts a group's pushed series, and charges the work of visiting each family. */
-    public long seriesOf(Group group) {
-        work.spendExcused(1 + group.families().size() / 2, 0);
+    public long countSeries(Group group) {
+        work.spendExempt(1 + group.families().size() / 2, 0);
         return group.families().seriesCount();
     }
 
     /** Returns the value of {@link GroupFamily#renewedNanos} for a family that is pushed now. */
-    public long renewal() {
-        return format.expiresSeries() ? rules.renewal() : 0;
+    public long renewalNanos() {
+        return format.supportsSeriesExpiry() ? rules.renewalTimeNanos() : 0;
     }
 
     /** Returns the group's family with the given name, or null if the group or the family does not exist. */
@@ -154,36 +154,36 @@ public final class GroupsDelta {
     }
 
     public void advanceExpiryClock(long nanos) {
-        rules = rules.later(nanos);
+        rules = rules.advanceClock(nanos);
     }
 
-    private static int count(@Nullable Group group) {
+    private static int countIfLive(@Nullable Group group) {
         return group == null || group.isExpired() ? 0 : 1;
     }
 
     /** Returns the group's family with the given name, and throws if it does not exist. */
-    GroupFamily held(GroupingKey key, String name) {
+    GroupFamily requireFamily(GroupingKey key, String name) {
         Group group = byKey.get(key);
-        GroupFamily held = group == null ? null : group.family(name);
-        if (held == null) {
+        GroupFamily family = group == null ? null : group.family(name);
+        if (family == null) {
             throw new IllegalStateException("group " + key + " does not hold '" + name + "'");
         }
-        return held;
+        return family;
     }
 
     public @Nullable Group group(GroupingKey key) {
-        return groupSlot(key).value();
+        return findGroupPath(key).value();
     }
 
     /**
-     * Returns the key under which a group is stored: the given key, unless the group was {@linkplain #rename renamed}.
+     * Returns the key under which a group is stored: the given key, unless the group was {@linkplain #removeEmptyInstanceLabel renamed}.
      */
-    public GroupingKey presentKey(GroupingKey key) {
+    public GroupingKey resolveKey(GroupingKey key) {
         if (!key.labels().contains(GroupingKey.NO_INSTANCE) || group(key) != null) {
             return key;
         }
-        Group twin = group(key.without(GroupingKey.NO_INSTANCE));
-        return twin != null && twin.isRenamed() ? twin.key() : key;
+        Group renamed = group(key.withoutLabel(GroupingKey.NO_INSTANCE));
+        return renamed != null && renamed.isRenamed() ? renamed.key() : key;
     }
 
     /** Returns the stored group, or an empty one that the command with this sequence number would create. */
@@ -196,32 +196,32 @@ public final class GroupsDelta {
      * Returns the group under {@code key} that is to receive series from {@code source}. If that group was never
      * pushed, the result inherits the source's timestamps.
      */
-    public Group heirOf(Group source, GroupingKey key, long sequence) {
-        Group present = group(key);
-        return present != null && present.wasPushed()
-                ? present
+    public Group prepareMoveTarget(Group source, GroupingKey key, long sequence) {
+        Group current = group(key);
+        return current != null && current.wasPushed()
+                ? current
                 : groupOrEmpty(key, sequence).toBuilder()
-                        .pushed(sequence, source.pushTimeNanos())
-                        .failure(present == null ? source.failure() : present.failure())
+                        .recordPush(sequence, source.pushTimeNanos())
+                        .failure(current == null ? source.failure() : current.failure())
                         .sources(RecentPushers.NONE)
-                        .renewed(source.renewedNanos())
+                        .renewedNanos(source.renewedNanos())
                         .hasExports(source.hasExports())
                         .build();
     }
 
-    private TreePath<GroupingKey, Group> groupSlot(GroupingKey key) {
-        TreePath<GroupingKey, Group> slot = byKey.slotNear(key, lastGroup);
-        lastGroup = slot;
+    private TreePath<GroupingKey, Group> findGroupPath(GroupingKey key) {
+        TreePath<GroupingKey, Group> slot = byKey.findPathNear(key, lastGroupPath);
+        lastGroupPath = slot;
         return slot;
     }
 
-    public StateView view(long appliedIndex, long sequence, long timeNanos, History history, int storedFormat) {
-        long hash = stateHash + names.hashChange() + history.hash() + rules.hash() + backlog.hash() + storedFormat;
+    public StateView buildView(long appliedIndex, long sequence, long timeNanos, History history, int storedFormat) {
+        long hash = stateHash + nameIndex.hashChange() + history.hash() + rules.hash() + backlog.hash() + storedFormat;
         return new StateView(
                 new StateView.Position(appliedIndex, sequence, timeNanos, hash),
                 seriesCount,
                 byKey,
-                names.byName(),
+                nameIndex.byName(),
                 labelNameSets,
                 history,
                 rules,
@@ -230,12 +230,12 @@ public final class GroupsDelta {
     }
 
     public Savepoint savepoint() {
-        return new Savepoint(byKey, names.savepoint(), labelNameSets, stateHash, seriesCount, rules, backlog);
+        return new Savepoint(byKey, nameIndex.savepoint(), labelNameSets, stateHash, seriesCount, rules, backlog);
     }
 
     /** Rolls back to the savepoint, and lifts the legacy limit on series comparisons. */
-    public void restore(Savepoint savepoint) {
-        names.restore(savepoint.names);
+    public void rollBackTo(Savepoint savepoint) {
+        nameIndex.rollBackTo(savepoint.nameIndex);
         byKey = savepoint.byKey;
         labelNameSets = savepoint.labelNameSets;
         stateHash = savepoint.stateHash;
@@ -249,7 +249,7 @@ public final class GroupsDelta {
      * null otherwise.
      */
     @Nullable
-    String excess(Savepoint before, StoreLimits limits) {
+    String checkLimits(Savepoint before, StoreLimits limits) {
         if (byKey.size() > limits.groups() && byKey.size() > before.byKey.size()) {
             return "the limit of stored groups is reached: there are " + before.byKey.size() + ", the limit is "
                     + limits.groups() + " (--limit.groups); delete groups that are not needed, or raise it";
@@ -267,51 +267,51 @@ public final class GroupsDelta {
      * Adds or replaces a group, and updates its families.
      *
      * @param group the group, still with its families from before the change
-     * @param written the families to add or replace, sorted by name; their {@link GroupFamily#heldSince} is ignored
+     * @param written the families to add or replace, sorted by name; their {@link GroupFamily#createdSequence} is ignored
      * @param removed the sorted names of the families to remove, none of which is in {@code written}
      */
     public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
-        long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.EACH : 0);
-        work.spendExcused(
+        long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.SERIES_PER_GROUP : 0);
+        work.spendExempt(
                 FAMILY_STEPS * (written.size() + removed.size()),
                 group.families().workToUnpack());
         @Nullable GroupFamily[] old = new GroupFamily[written.size()];
         List<GroupFamily> next = new ArrayList<>(written.size());
         for (int i = 0; i < old.length; i++) {
             old[i] = group.families().get(written.get(i).name());
-            next.add(successor(old[i], written.get(i), sequence));
+            next.add(toStoredFamily(old[i], written.get(i), sequence));
         }
         putGroup(group.with(group.families().with(next, removed)));
         for (String name : removed) {
             removeFamily(key, Objects.requireNonNull(group.families().get(name)));
         }
         // Stop at the comparison limit, because the caller then rolls back the whole write.
-        for (int i = 0; i < old.length && !names.isTooMuchToCompare(); i++) {
-            account(key, old[i], next.get(i));
-            names.put(key, old[i], next.get(i), sequence);
+        for (int i = 0; i < old.length && !nameIndex.isComparisonLimitExceeded(); i++) {
+            updateHashAndSeriesCount(key, old[i], next.get(i));
+            nameIndex.put(key, old[i], next.get(i), sequence);
         }
-        countForLimits(key, 0, seriesCount - seriesBefore);
+        updateRuleUsage(key, 0, seriesCount - seriesBefore);
     }
 
     /**
      * Returns the form in which {@code written} is stored when it replaces {@code old}. Equal metadata shares one
      * instance.
      */
-    private GroupFamily successor(@Nullable GroupFamily old, GroupFamily written, long sequence) {
+    private GroupFamily toStoredFamily(@Nullable GroupFamily old, GroupFamily written, long sequence) {
         FamilyMetadata pushed = written.metadata();
         if (old == null || old.metadata().type() != pushed.type()) {
-            return written.with(names.shared(pushed), sequence);
+            return written.with(nameIndex.internMetadata(pushed), sequence);
         }
-        return written.with(old.metadata().equals(pushed) ? old.metadata() : names.shared(pushed), old.heldSince());
+        return written.with(old.metadata().equals(pushed) ? old.metadata() : nameIndex.internMetadata(pushed), old.createdSequence());
     }
 
     /** Sets a group's last failure. A missing group is created without families. */
-    public void fail(GroupingKey key, Group.Failure failure, long sequence) {
+    public void recordFailure(GroupingKey key, Group.Failure failure, long sequence) {
         Group old = groupOrEmpty(key, sequence);
         // A failure renews the TTL of a group that only records failures, but must not keep old metrics from expiring.
-        long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewal();
-        putGroup(old.toBuilder().failure(failure).renewed(renewal).build());
+        long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewalTimeNanos();
+        putGroup(old.toBuilder().failure(failure).renewedNanos(renewal).build());
     }
 
     /** Records that a stored group contains totals from OTLP exports. */
@@ -333,54 +333,54 @@ public final class GroupsDelta {
      */
     private void putGroup(Group group) {
         GroupingKey key = group.key();
-        TreePath<GroupingKey, Group> slot = groupSlot(key);
+        TreePath<GroupingKey, Group> slot = findGroupPath(key);
         Group old = slot.value();
-        spendOnGroup(key, old == null);
-        work.spendExcused(
-                0, group.runs().isEmpty() ? 0 : RUNS_HASHED * group.runs().bytes());
+        chargeGroupWork(key, old == null);
+        work.spendExempt(
+                0, group.runs().isEmpty() ? 0 : RUN_HASH_WORK_PER_BYTE * group.runs().bytes());
         if (old == null) {
             labelNameSets = labelNameSets.with(key, byKey);
-            seriesCount += TimeFamilies.EACH;
+            seriesCount += TimeFamilies.SERIES_PER_GROUP;
         } else {
             stateHash -= old.hash();
         }
         stateHash += group.hash();
-        countForLimits(key, count(group) - count(old), 0);
-        byKey = slot.with(group);
+        updateRuleUsage(key, countIfLive(group) - countIfLive(old), 0);
+        byKey = slot.withValue(group);
         if (old == null || old.pushTimeNanos() != group.pushTimeNanos()) {
-            putTime(TimeFamilies.PUSH_TIME, old, group);
+            indexTimeFamily(TimeFamilies.PUSH_TIME, old, group);
         }
         if (old == null || old.failure().timeNanos() != group.failure().timeNanos()) {
-            putTime(TimeFamilies.FAILURE_TIME, old, group);
+            indexTimeFamily(TimeFamilies.FAILURE_TIME, old, group);
         }
     }
 
-    private void putTime(FamilyMetadata time, @Nullable Group old, Group group) {
-        if (old == null || !names.exposes(group.key(), time)) {
-            GroupFamily before = old == null ? null : old.family(time.name());
-            names.put(group.key(), before, held(group.key(), time.name()), group.since());
+    private void indexTimeFamily(FamilyMetadata timeFamily, @Nullable Group old, Group group) {
+        if (old == null || !nameIndex.isExposedAs(group.key(), timeFamily)) {
+            GroupFamily before = old == null ? null : old.family(timeFamily.name());
+            nameIndex.put(group.key(), before, requireFamily(group.key(), timeFamily.name()), group.createdSequence());
         }
     }
 
     /**
      * Removes {@code instance=""} from a group's key, which does not change scrape output. The new key must be unused.
      */
-    public void rename(Group group) {
+    public void removeEmptyInstanceLabel(Group group) {
         GroupingKey from = group.key();
-        GroupingKey to = from.without(GroupingKey.NO_INSTANCE);
+        GroupingKey to = from.withoutLabel(GroupingKey.NO_INSTANCE);
         Group renamed = group.toBuilder().key(to).build();
-        spendOnGroup(from, true);
-        for (GroupFamily held : group.families().all()) {
-            account(from, held, null);
-            account(to, null, held);
-            names.rename(from, to, held.metadata());
+        chargeGroupWork(from, true);
+        for (GroupFamily family : group.families().toList()) {
+            updateHashAndSeriesCount(from, family, null);
+            updateHashAndSeriesCount(to, null, family);
+            nameIndex.renameGroup(from, to, family.metadata());
         }
-        names.rename(from, to, TimeFamilies.PUSH_TIME);
-        names.rename(from, to, TimeFamilies.FAILURE_TIME);
+        nameIndex.renameGroup(from, to, TimeFamilies.PUSH_TIME);
+        nameIndex.renameGroup(from, to, TimeFamilies.FAILURE_TIME);
         stateHash += renamed.hash() - group.hash();
-        long series = seriesOf(group);
-        countForLimits(from, -count(group), -series);
-        countForLimits(to, count(group), series);
+        long series = countSeries(group);
+        updateRuleUsage(from, -countIfLive(group), -series);
+        updateRuleUsage(to, countIfLive(group), series);
         SortedTree<GroupingKey, Group> others = byKey.without(from);
         labelNameSets = labelNameSets.without(from, others).with(to, others);
         byKey = others.with(to, renamed);
@@ -392,85 +392,85 @@ public final class GroupsDelta {
         // Clear the sources, because an undo treats a recorded source as evidence of a later PUT.
         RecentPushers sources = format.mergesOnUndo() ? RecentPushers.NONE : group.sources();
         putGroup(group.toBuilder()
-                .expired()
+                .markExpired()
                 .sources(sources)
-                .renewed(renewedNanos)
+                .renewedNanos(renewedNanos)
                 .build());
     }
 
     public void remove(Group group) {
         GroupingKey key = group.key();
-        spendOnGroup(key, true);
+        chargeGroupWork(key, true);
         removeFamilies(group);
-        names.remove(key, held(key, TimeFamilies.PUSH_TIME.name()));
-        names.remove(key, held(key, TimeFamilies.FAILURE_TIME.name()));
-        seriesCount -= TimeFamilies.EACH;
+        nameIndex.remove(key, requireFamily(key, TimeFamilies.PUSH_TIME.name()));
+        nameIndex.remove(key, requireFamily(key, TimeFamilies.FAILURE_TIME.name()));
+        seriesCount -= TimeFamilies.SERIES_PER_GROUP;
         stateHash -= group.hash();
-        countForLimits(key, -count(group), 0);
+        updateRuleUsage(key, -countIfLive(group), 0);
         byKey = byKey.without(key);
         labelNameSets = labelNameSets.without(key, byKey);
     }
 
     private void removeFamilies(Group group) {
-        work.spendExcused(
+        work.spendExempt(
                 FAMILY_STEPS * group.families().size(), group.families().workToUnpack());
-        group.families().all().forEach(held -> removeFamily(group.key(), held));
-        countForLimits(group.key(), 0, -group.families().seriesCount());
+        group.families().toList().forEach(family -> removeFamily(group.key(), family));
+        updateRuleUsage(group.key(), 0, -group.families().seriesCount());
     }
 
     private void removeFamily(GroupingKey key, GroupFamily old) {
-        account(key, old, null);
-        names.remove(key, old);
+        updateHashAndSeriesCount(key, old, null);
+        nameIndex.remove(key, old);
     }
 
     /** Removes all groups without visiting them: the empty trees already exist, and their hash is 0. */
     public void clear() {
         byKey = StateView.EMPTY.byKey();
-        names.clear();
+        nameIndex.clear();
         labelNameSets = StateView.EMPTY.labelNameSets();
         stateHash = StateView.EMPTY.position().stateHash();
         seriesCount = 0;
-        rules = rules.with(ActiveRules.noUsage(rules.document()));
+        rules = rules.with(ActiveRules.zeroUsage(rules.document()));
     }
 
     /**
      * Loads a persisted group with its families, which must be sorted. Their name index entries must already be loaded.
      */
-    public void restoreGroup(Group group, List<GroupFamily> stored) {
+    public void loadGroup(Group group, List<GroupFamily> stored) {
         List<GroupFamily> families = stored.stream()
-                .map(held -> held.with(names.shared(held.metadata()), held.heldSince()))
+                .map(family -> family.with(nameIndex.internMetadata(family.metadata()), family.createdSequence()))
                 .toList();
         putGroup(group.with(GroupFamilies.of(families)));
-        for (GroupFamily held : families) {
-            account(group.key(), null, held);
-            names.restoreFamily(group.key(), held);
+        for (GroupFamily family : families) {
+            updateHashAndSeriesCount(group.key(), null, family);
+            nameIndex.loadFamily(group.key(), family);
         }
     }
 
     /** Updates the hash and the number of series for a family that is added, replaced or removed. */
-    private void account(GroupingKey key, @Nullable GroupFamily old, @Nullable GroupFamily next) {
+    private void updateHashAndSeriesCount(GroupingKey key, @Nullable GroupFamily old, @Nullable GroupFamily next) {
         long series = (next == null ? 0 : next.metricCount()) - (old == null ? 0L : old.metricCount());
         stateHash += (next == null ? 0 : next.hash(key)) - (old == null ? 0 : old.hash(key));
         seriesCount += series;
     }
 
     /** Updates the usage counters for the limits of the active and pending rules. */
-    private void countForLimits(GroupingKey key, long groups, long series) {
+    private void updateRuleUsage(GroupingKey key, long groups, long series) {
         if (groups != 0 || series != 0) {
             ActiveRules.Usage change = new ActiveRules.Usage(groups, series);
-            rules = rules.counting(key, change, matching);
-            backlog.rules().ifPresent(next -> backlog = backlog.with(next.counting(key, change, matching)));
+            rules = rules.withUsageChange(key, change, matcher);
+            backlog.rules().ifPresent(next -> backlog = backlog.with(next.withUsageChange(key, change, matcher)));
         }
     }
 
-    private void spendOnGroup(GroupingKey key, boolean comesOrGoes) {
-        work.spendExcused(
-                GROUP_STEPS + (comesOrGoes ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
+    private void chargeGroupWork(GroupingKey key, boolean isAddedOrRemoved) {
+        work.spendExempt(
+                GROUP_STEPS + (isAddedOrRemoved ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
     }
 
     /** Returns the aggregation settings for pushes to the key, or empty if pushes replace the stored values. */
     public Optional<Aggregation> aggregationOf(GroupingKey key) {
-        return rules().document().aggregationOf(key, matching());
+        return rules().document().aggregationOf(key, matcher());
     }
 
     /**
@@ -479,7 +479,7 @@ public final class GroupsDelta {
      */
     public Optional<Aggregation> aggregationOfTotals(GroupingKey key) {
         return aggregationOf(key)
-                .or(() -> Optional.ofNullable(group(presentKey(key)))
+                .or(() -> Optional.ofNullable(group(resolveKey(key)))
                         .filter(Group::hasExports)
                         .map(any -> Aggregation.DEFAULT));
     }

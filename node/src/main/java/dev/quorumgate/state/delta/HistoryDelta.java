@@ -43,19 +43,19 @@ public final class HistoryDelta {
      * The work units that one entry may spend per table on evicting expired or excess rows. Later entries evict the
      * rest; until then, expired rows are treated as removed.
      */
-    private static final long AGED_STEPS_MAX = EntryWorkMeter.SLICE_STEPS / 8;
+    private static final long EVICTION_STEPS_MAX = EntryWorkMeter.SLICE_UNITS / 8;
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
-    private static final long GONE_STEPS = 150;
+    private static final long TOMBSTONE_STEPS = 150;
 
     /**
      * The maximum number of tombstones evicted per insertion. This many small tombstones free enough space for the
      * largest.
      */
-    private static final int GONE_DROPPED_MAX = 50;
+    private static final int EVICTED_TOMBSTONES_MAX = 50;
 
-    private final StateView before;
+    private final StateView baseView;
     private final GroupsDelta groups;
     private final EntryWorkMeter work;
     private final EntryFormat format;
@@ -64,38 +64,38 @@ public final class HistoryDelta {
     private final TrashDelta trash;
 
     /** The jobs that may have lost their last group. */
-    private final Set<String> shrunkJobs = new TreeSet<>();
+    private final Set<String> possiblyEmptyJobs = new TreeSet<>();
 
     /** The history, excluding the changes to {@link #trash}. */
     private History history;
 
     public HistoryDelta(
-            StateView before, GroupsDelta groups, OptionalLong trashBytesMax, TableQuota quota, long timeNanos) {
-        this.before = before;
-        this.history = before.history();
+            StateView baseView, GroupsDelta groups, OptionalLong trashBytesMax, TableQuota quota, long timeNanos) {
+        this.baseView = baseView;
+        this.history = baseView.history();
         this.groups = groups;
-        this.work = groups.work();
+        this.work = groups.workMeter();
         this.timeNanos = timeNanos;
         this.format = groups.format();
-        this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::removed);
+        this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::onGroupRemoved);
         this.quota = quota;
-        forgetOldest();
+        evictOldestRows();
     }
 
-    private void forgetOldest() {
-        trash.dropOldest(quota.trashBytes(), AGED_STEPS_MAX);
-        while (history.keys().hasExcess(timeNanos, quota.keys()) && !work.hasUsed(2 * AGED_STEPS_MAX)) {
+    private void evictOldestRows() {
+        trash.evictOldest(quota.trashBytes(), EVICTION_STEPS_MAX);
+        while (history.idempotencyKeys().needsEviction(timeNanos, quota.keys()) && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
-            history = history.with(history.keys().withoutOldest());
+            history = history.with(history.idempotencyKeys().withoutOldest());
         }
-        while (history.senders().bytes() > quota.senderBytes() && !work.hasUsed(3 * AGED_STEPS_MAX)) {
-            work.spend(SendersDelta.stepsToForgetOne(history.senders()), 0);
-            history = history.with(withoutOne(history.senders()));
+        while (history.senders().bytes() > quota.senderBytes() && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
+            work.spend(SendersDelta.estimateEvictionCost(history.senders()), 0);
+            history = history.with(evictOneSender(history.senders()));
         }
     }
 
-    Senders withoutOne(Senders senders) {
-        return senders.withoutOne(timeNanos, format.knowsProcesses());
+    Senders evictOneSender(Senders senders) {
+        return senders.evictOne(timeNanos, format.supportsProcessTracking());
     }
 
     TableQuota quota() {
@@ -107,51 +107,51 @@ public final class HistoryDelta {
     }
 
     public History savepoint() {
-        return history.with(trash.current());
+        return history.with(trash.snapshot());
     }
 
-    public void restore(History savepoint) {
+    public void rollBackTo(History savepoint) {
         history = savepoint;
-        trash.restore(savepoint.trash());
+        trash.rollBackTo(savepoint.trash());
     }
 
     /** Records in the job's push history that a push or a ping ended a run of the group. */
-    public void ran(GroupingKey key) {
-        if (!format.keepsHistory()) {
+    public void recordRun(GroupingKey key) {
+        if (!format.supportsHistoryAndTrash()) {
             return;
         }
         String job = key.job();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(timeNanos);
         PushHistory old = history.jobs().get(job);
-        if (old == null || old.last() < seconds) {
-            work.spendExcused(JOB_STEPS, 0);
-            boolean isRepeat = before.byKey().get(key) != null || trash.group(key) != null;
+        if (old == null || old.lastPushSeconds() < seconds) {
+            work.spendExempt(JOB_STEPS, 0);
+            boolean isKnownGroup = baseView.byKey().get(key) != null || trash.findGroup(key) != null;
 
             history = history.withJob(
-                    job, old == null ? PushHistory.of(seconds) : old.with(seconds, isRepeat, format.historyDepth()));
+                    job, old == null ? PushHistory.of(seconds) : old.with(seconds, isKnownGroup, format.historyDepth()));
         }
     }
 
     /** Records a ping to a stored group. This clears the record of a refused ping, but not of a refused push. */
-    public void pinged(GroupingKey key, boolean isEnd) {
-        RefusedGroups.Entry earlier = history.refused().byKey().get(key);
+    public void recordPing(GroupingKey key, boolean isEnd) {
+        RefusedGroups.Entry earlier = history.refusedGroups().byKey().get(key);
         if (earlier != null && earlier.refusal().kind() == Run.Kind.PING_REFUSED) {
-            forgetRefusal(key);
+            clearRefusal(key);
         }
-        forgetGone(key);
+        removeTombstone(key);
         if (isEnd) {
-            ran(key);
+            recordRun(key);
         }
     }
 
     /** Records a refused push to a group that does not exist. */
-    public void refused(RefusedGroups.Entry entry) {
-        history = history.with(history.refused().admitting(entry));
+    public void recordRefusal(RefusedGroups.Entry entry) {
+        history = history.with(history.refusedGroups().addAndEvict(entry));
     }
 
-    public void forgetRefusal(GroupingKey key) {
-        if (!history.refused().byKey().isEmpty()) {
-            history = history.with(history.refused().without(key));
+    public void clearRefusal(GroupingKey key) {
+        if (!history.refusedGroups().byKey().isEmpty()) {
+            history = history.with(history.refusedGroups().without(key));
         }
     }
 
@@ -160,65 +160,65 @@ public final class HistoryDelta {
      * counters.
      */
     public void wipe() {
-        work.spendExcused(history.ledgers().byJob().size(), 0);
-        history.ledgers()
+        work.spendExempt(history.runCounters().byJob().size(), 0);
+        history.runCounters()
                 .byJob()
-                .forEachEntry((job, ledger) -> ledger.description().ifPresent(any -> shrunkJobs.add(job)));
-        history.gone().byKey().forEachEntry((key, group) -> noteEndOfSchedule(group));
+                .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(any -> possiblyEmptyJobs.add(job)));
+        history.tombstones().byKey().forEachEntry((key, group) -> onTombstoneRemoved(group));
         history = history.with(RefusedGroups.EMPTY).with(GroupTombstones.EMPTY).with(JobRunCounterTable.EMPTY);
     }
 
-    public JobRunCounterTable ledgers() {
-        return history.ledgers();
+    public JobRunCounterTable runCounters() {
+        return history.runCounters();
     }
 
     /** Updates a job's run counters, if the log format supports them. */
-    public void changeLedger(String job, UnaryOperator<JobRunCounters> change) {
-        if (format.keepsLedgers()) {
-            JobRunCounters old = history.ledgers().of(job);
-            work.spendExcused(JOB_STEPS + old.open().size() / 2, job.length());
-            history = history.with(history.ledgers().with(job, change.apply(old.at(timeNanos))));
+    public void updateRunCounters(String job, UnaryOperator<JobRunCounters> change) {
+        if (format.supportsRunCounters()) {
+            JobRunCounters old = history.runCounters().forJob(job);
+            work.spendExempt(JOB_STEPS + old.pendingRuns().size() / 2, job.length());
+            history = history.with(history.runCounters().with(job, change.apply(old.advanceTo(timeNanos))));
         }
     }
 
     /** Keeps the runs of an expired or deleted group in a tombstone. Format 8 does so only for some groups. */
-    public void keepRuns(Group group) {
+    public void addTombstone(Group group) {
         GroupingKey key = group.key();
-        if (format.keepsAllGoneGroups()) {
-            work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
-            RunIntervals pace = group.lastRunNanos() == 0 ? paceOf(group) : group.pace();
-            history = history.with(history.gone()
-                    .withRunsOf(group.toBuilder().runs(runsOf(group)).pace(pace).build()));
-            for (int i = 0; i < GONE_DROPPED_MAX; i++) {
-                Group excess = history.gone().excess(quota.trashBytes() / 2);
+        if (format.keepsAllGroupTombstones()) {
+            work.spendExempt(TOMBSTONE_STEPS, 4 * group.runs().bytes());
+            RunIntervals intervals = group.lastRunNanos() == 0 ? runIntervalsOf(group) : group.runIntervals();
+            history = history.with(history.tombstones()
+                    .withRunsOf(group.toBuilder().runs(runsOf(group)).runIntervals(intervals).build()));
+            for (int i = 0; i < EVICTED_TOMBSTONES_MAX; i++) {
+                Group excess = history.tombstones().nextToEvict(quota.trashBytes() / 2);
                 if (excess == null) {
                     return;
                 }
-                work.spendExcused(GONE_STEPS, 0);
-                forgetGone(excess.key());
+                work.spendExempt(TOMBSTONE_STEPS, 0);
+                removeTombstone(excess.key());
             }
-        } else if (format.keepsLedgers()
+        } else if (format.supportsRunCounters()
                 && (!group.runs().isEmpty()
-                        || history.ledgers().byJob().get(key.job()) != null
+                        || history.runCounters().byJob().get(key.job()) != null
                         || groups.rules()
                                 .document()
-                                .first(key, Rule::timing, groups.matching())
+                                .findSetting(key, Rule::schedule, groups.matcher())
                                 .isPresent())) {
-            work.spendExcused(GONE_STEPS, 4 * group.runs().bytes());
-            history = history.with(Format8GroupTombstones.admitting(history.gone(), group));
+            work.spendExempt(TOMBSTONE_STEPS, 4 * group.runs().bytes());
+            history = history.with(Format8GroupTombstones.addAndEvict(history.tombstones(), group));
         }
     }
 
-    public GroupTombstones gone() {
-        return history.gone();
+    public GroupTombstones tombstones() {
+        return history.tombstones();
     }
 
-    public @Nullable Group gone(GroupingKey key) {
-        return history.gone().byKey().isEmpty() ? null : history.gone().byKey().get(key);
+    public @Nullable Group findTombstone(GroupingKey key) {
+        return history.tombstones().byKey().isEmpty() ? null : history.tombstones().byKey().get(key);
     }
 
     public RefusedGroups refusals() {
-        return history.refused();
+        return history.refusedGroups();
     }
 
     /**
@@ -226,59 +226,59 @@ public final class HistoryDelta {
      * a deletion.
      */
     public RunHistory runsOf(Group group) {
-        Group gone = gone(group.key());
-        if (gone == null || group.runs().stated().isPresent()) {
+        Group tombstone = findTombstone(group.key());
+        if (tombstone == null || group.runs().pingSettings().isPresent()) {
             return group.runs();
         }
-        return gone.isExpired() && group.runs().isEmpty()
-                ? gone.runs()
-                : group.runs().with(gone.runs().stated());
+        return tombstone.isExpired() && group.runs().isEmpty()
+                ? tombstone.runs()
+                : group.runs().with(tombstone.runs().pingSettings());
     }
 
     /** Returns a group's run intervals, falling back to its tombstone. */
-    public RunIntervals paceOf(Group group) {
-        if (!format.keepsPace()) {
+    public RunIntervals runIntervalsOf(Group group) {
+        if (!format.supportsRunIntervals()) {
             return RunIntervals.NONE;
         }
-        RunIntervals own = group.paceSoFar();
-        Group gone = own.isEmpty() ? gone(group.key()) : null;
-        return gone == null ? own : gone.paceSoFar();
+        RunIntervals intervals = group.effectiveRunIntervals();
+        Group tombstone = intervals.isEmpty() ? findTombstone(group.key()) : null;
+        return tombstone == null ? intervals : tombstone.effectiveRunIntervals();
     }
 
-    public void forgetGone(GroupingKey key) {
-        Group gone = gone(key);
-        if (gone != null) {
-            noteEndOfSchedule(gone);
-            history = history.with(history.gone().without(key));
+    public void removeTombstone(GroupingKey key) {
+        Group tombstone = findTombstone(key);
+        if (tombstone != null) {
+            onTombstoneRemoved(tombstone);
+            history = history.with(history.tombstones().without(key));
         }
     }
 
-    private void noteEndOfSchedule(Group gone) {
-        if (gone.runs().stated().isPresent()) {
-            removed(gone.key());
+    private void onTombstoneRemoved(Group tombstone) {
+        if (tombstone.runs().pingSettings().isPresent()) {
+            onGroupRemoved(tombstone.key());
         }
     }
 
     /** Returns the job's group tombstones that the client has permission to delete. */
-    public List<Group> deletableGone(String job, Permissions client) {
+    public List<Group> findDeletableTombstones(String job, Permissions permissions) {
         List<Group> deletable = new ArrayList<>();
-        for (Group gone : history.gone().ofJob(job)) {
-            work.spendExcused(JOB_STEPS, 0);
-            if (client.may(Permission.DELETE, gone.key())) {
-                deletable.add(gone);
+        for (Group tombstone : history.tombstones().tombstonesForJob(job)) {
+            work.spendExempt(JOB_STEPS, 0);
+            if (permissions.isAllowed(Permission.DELETE, tombstone.key())) {
+                deletable.add(tombstone);
             }
         }
         return deletable;
     }
 
     /** Returns the time of a job's last run in Unix nanoseconds, or 0 if it has never run. */
-    public long lastRunOf(String job) {
+    public long lastRunNanos(String job) {
         PushHistory pushes = history.jobs().get(job);
-        return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.last());
+        return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.lastPushSeconds());
     }
 
     private Set<String> expectedJobs(Rules rules) {
-        return format.expectsJobsByInterval() ? rules.expectedJobs() : rules.scheduledJobs();
+        return format.expectsJobsByInterval() ? rules.expectedJobs() : rules.cronScheduledJobs();
     }
 
     /**
@@ -286,51 +286,51 @@ public final class HistoryDelta {
      *
      * @param sequence the sequence number to store as {@link ImportedKeys.Entry#sequence}
      */
-    public void imported(GroupingKey key, long sequence) {
-        imported(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
+    public void recordImport(GroupingKey key, long sequence) {
+        recordImport(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
     }
 
-    private void imported(GroupingKey key, ImportedKeys.Entry entry) {
-        work.spendExcused(JOB_STEPS, 0);
+    private void recordImport(GroupingKey key, ImportedKeys.Entry entry) {
+        work.spendExempt(JOB_STEPS, 0);
         history = history.with(history.imports().with(key.hash64(), entry));
     }
 
-    public ImportedKeys.Entry importOf(GroupingKey key) {
+    public ImportedKeys.Entry findImportRecord(GroupingKey key) {
         return Objects.requireNonNullElse(history.imports().byKeyHash().get(key.hash64()), ImportedKeys.Entry.NONE);
     }
 
     /** Returns when a group was last deleted or expired, or 0 if unknown. */
     public long deletedAtNanos(GroupingKey key) {
-        DeletedGroup deleted = trash.group(key);
+        DeletedGroup deleted = trash.findGroup(key);
         return Math.max(
-                deleted == null ? 0 : deleted.deletedAtNanos(), importOf(key).deletedAtNanos());
+                deleted == null ? 0 : deleted.deletedAtNanos(), findImportRecord(key).deletedAtNanos());
     }
 
     /** Records the deletion or expiry time of an imported group, and clears the group's refused push. */
-    public void deleted(GroupingKey key) {
+    public void recordDeletion(GroupingKey key) {
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
-            imported(key, new ImportedKeys.Entry(timeNanos, importOf(key).sequence()));
+            recordImport(key, new ImportedKeys.Entry(timeNanos, findImportRecord(key).sequence()));
         }
-        forgetRefusal(key);
+        clearRefusal(key);
     }
 
     /**
      * Schedules a check of whether the group's job still exists, because the group was removed and may not be in the
      * trash.
      */
-    public void removed(GroupingKey key) {
-        shrunkJobs.add(key.job());
+    public void onGroupRemoved(GroupingKey key) {
+        possiblyEmptyJobs.add(key.job());
     }
 
     /** Returns the accepted request with the given idempotency key, or empty if the key is unknown or expired. */
-    public Optional<IdempotencyKeys.Use> use(UUID id) {
-        return Optional.ofNullable(history.keys().byId().get(id)).filter(use -> !use.isExpired(timeNanos));
+    public Optional<IdempotencyKeys.AcceptedRequest> findIdempotencyKey(UUID id) {
+        return Optional.ofNullable(history.idempotencyKeys().byId().get(id)).filter(use -> !use.isExpired(timeNanos));
     }
 
-    public void used(IdempotencyKeys.Use use) {
-        work.spendExcused(2 * KEY_STEPS, 0);
-        IdempotencyKeys keys = history.keys().with(use);
-        history = history.with(keys.hasExcess(timeNanos, quota.keys()) ? keys.withoutOldest() : keys);
+    public void recordIdempotencyKey(IdempotencyKeys.AcceptedRequest use) {
+        work.spendExempt(2 * KEY_STEPS, 0);
+        IdempotencyKeys keys = history.idempotencyKeys().with(use);
+        history = history.with(keys.needsEviction(timeNanos, quota.keys()) ? keys.withoutOldest() : keys);
     }
 
     public Senders senders() {
@@ -341,28 +341,28 @@ public final class HistoryDelta {
         history = history.with(next);
     }
 
-    public AppliedBatches batches() {
+    public AppliedBatches appliedBatches() {
         return history.batches();
     }
 
-    public void applied(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
+    public void recordAppliedBatch(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
         history = history.with(history.batches().with(origin, outcomes, sequence));
     }
 
     /** Drops the history of jobs that no longer exist, and returns the history after the batch. */
     public History finish() {
         history = savepoint();
-        if (groups.rules().version() != before.rules().version()) {
-            shrunkJobs.addAll(expectedJobs(before.rules().document()));
+        if (groups.rules().version() != baseView.rules().version()) {
+            possiblyEmptyJobs.addAll(expectedJobs(baseView.rules().document()));
         }
-        for (String job : shrunkJobs) {
+        for (String job : possiblyEmptyJobs) {
             if (!expectedJobs(groups.rules().document()).contains(job)
-                    && !history.ledgers().of(job).settings().expectsRuns()
+                    && !history.runCounters().forJob(job).settings().expectsRuns()
                     && !StateView.hasJob(groups.byKey(), job)
                     && !StateView.hasJob(history.trash().byKey(), job)
-                    && history.gone().ofJob(job).stream()
-                            .noneMatch(gone -> gone.runs().settings().expectsRuns())) {
-                history = history.withoutJob(job).with(history.ledgers().with(job, JobRunCounters.EMPTY));
+                    && history.tombstones().tombstonesForJob(job).stream()
+                            .noneMatch(tombstone -> tombstone.runs().settings().expectsRuns())) {
+                history = history.withoutJob(job).with(history.runCounters().with(job, JobRunCounters.EMPTY));
             }
         }
         return history;

@@ -18,10 +18,10 @@ final class NameClashResolver {
     private NameClashResolver() {}
 
     /** Returns the index entries whose exposed sample names clash with the given entry, sorted by name. */
-    static List<FamilyIndexEntry> of(FamilyIndexEntry named, SortedTree<String, FamilyIndexEntry> byName) {
+    static List<FamilyIndexEntry> findClashes(FamilyIndexEntry indexEntry, SortedTree<String, FamilyIndexEntry> byName) {
         List<FamilyIndexEntry> colliding = new ArrayList<>();
-        for (NameClashes.Colliding other :
-                NameClashes.of(named.name(), named.type(), name -> typeOf(byName.get(name)))) {
+        for (NameClashes.CollidingFamily other :
+                NameClashes.find(indexEntry.name(), indexEntry.type(), name -> typeOf(byName.get(name)))) {
             colliding.add(Objects.requireNonNull(byName.get(other.name())));
         }
         return colliding;

@@ -26,20 +26,20 @@ public final class NameIndexDelta {
 
     private final GroupsDelta groups;
 
-    private final boolean untypedFits;
+    private final boolean isUntypedCompatible;
     private SortedTree<String, FamilyIndexEntry> byName;
     private long hashChange;
-    private final DuplicateSearch usualSearch;
-    private DuplicateSearch duplicates;
+    private final DuplicateSearch defaultSearch;
+    private DuplicateSearch duplicateSearch;
 
     /** The tree path of the last name lookup, used as a hint because the names in a push are often adjacent. */
-    private @Nullable TreePath<String, ?> lastName;
+    private @Nullable TreePath<String, ?> lastNamePath;
 
     /** Families that were added since the savepoint and are not exposed. */
     private final List<MetricFamily> unexposed = new ArrayList<>();
 
     /** Families of other groups that a write may have hidden. They may since have been exposed again. */
-    private final List<FamilyId> displaced = new ArrayList<>();
+    private final List<FamilyId> possiblyHidden = new ArrayList<>();
 
     /** Identifies a family of a group. */
     record FamilyId(GroupingKey key, String name) {}
@@ -47,15 +47,15 @@ public final class NameIndexDelta {
     /** Another group that contains a series with the same name and labels. */
     private record Duplicate(GroupingKey key, FamilyMetadata metadata) {}
 
-    /** A snapshot of the name index, to which {@link #restore} rolls back. */
+    /** A snapshot of the name index, to which {@link #rollBackTo} rolls back. */
     record Savepoint(SortedTree<String, FamilyIndexEntry> byName, long hashChange) {}
 
     NameIndexDelta(GroupsDelta groups, SortedTree<String, FamilyIndexEntry> byName) {
         this.groups = groups;
         this.byName = byName;
-        this.untypedFits = groups.format().untypedFits();
-        this.usualSearch = new DuplicateSeries(groups, groups.work());
-        this.duplicates = usualSearch;
+        this.isUntypedCompatible = groups.format().isUntypedCompatible();
+        this.defaultSearch = new DuplicateSeriesSearch(groups, groups.workMeter());
+        this.duplicateSearch = defaultSearch;
     }
 
     public SortedTree<String, FamilyIndexEntry> byName() {
@@ -69,26 +69,26 @@ public final class NameIndexDelta {
 
     /**
      * Enables or disables the legacy limit on series comparisons at the start of a command. This has no effect if
-     * {@link EntryFormat#countsComparisons} is true. With the limit enabled, the caller must check
-     * {@link #isTooMuchToCompare}, and roll back if it is true.
+     * {@link EntryFormat#metersDuplicateSearch} is true. With the limit enabled, the caller must check
+     * {@link #isComparisonLimitExceeded}, and roll back if it is true.
      */
     public void limitComparisons(boolean limited) {
-        duplicates = limited && !groups.format().countsComparisons() ? new LegacyDuplicateSearch(groups) : usualSearch;
+        duplicateSearch = limited && !groups.format().metersDuplicateSearch() ? new LegacyDuplicateSearch(groups) : defaultSearch;
     }
 
     /** Returns whether the families added by the current command exceeded the legacy limit on series comparisons. */
-    boolean isTooMuchToCompare() {
-        return duplicates.isExceeded();
+    boolean isComparisonLimitExceeded() {
+        return duplicateSearch.isWorkLimitExceeded();
     }
 
     Savepoint savepoint() {
-        displaced.clear();
+        possiblyHidden.clear();
         unexposed.clear();
         return new Savepoint(byName, hashChange);
     }
 
     /** Rolls back to the savepoint, and lifts the legacy limit on series comparisons. */
-    public void restore(Savepoint savepoint) {
+    public void rollBackTo(Savepoint savepoint) {
         limitComparisons(false);
         byName = savepoint.byName;
         hashChange = savepoint.hashChange;
@@ -100,16 +100,16 @@ public final class NameIndexDelta {
     }
 
     /** Returns the families that were added since the last savepoint and are not exposed. */
-    public List<MetricFamily> unexposed() {
+    public List<MetricFamily> unexposedFamilies() {
         return List.copyOf(unexposed);
     }
 
     /** Returns the families of other groups that were exposed at {@code savepoint} and are now hidden from scrapes. */
-    List<FamilyId> newlyWithheld(Savepoint savepoint) {
-        if (displaced.isEmpty()) {
+    List<FamilyId> findNewlyHiddenFamilies(Savepoint savepoint) {
+        if (possiblyHidden.isEmpty()) {
             return List.of();
         }
-        return displaced.stream()
+        return possiblyHidden.stream()
                 .filter(id -> StateView.isWithheld(byName, id.key, id.name)
                         && !StateView.isWithheld(savepoint.byName, id.key, id.name))
                 .distinct()
@@ -117,36 +117,36 @@ public final class NameIndexDelta {
     }
 
     /** Returns an equal metadata instance that other groups already use, or the argument if there is none. */
-    FamilyMetadata shared(FamilyMetadata pushed) {
-        return named(pushed.name()).shared(pushed);
+    FamilyMetadata internMetadata(FamilyMetadata pushed) {
+        return entryOrEmpty(pushed.name()).internMetadata(pushed);
     }
 
     /**
      * Returns whether the group's family is exposed with the given metadata. If so, new values for its series need no
      * index update.
      */
-    boolean exposes(GroupingKey key, FamilyMetadata metadata) {
-        FamilyIndexEntry named = named(metadata.name());
-        return named.isExposedAs(metadata) && named.earlierDuplicates(key) == 0;
+    boolean isExposedAs(GroupingKey key, FamilyMetadata metadata) {
+        FamilyIndexEntry indexEntry = entryOrEmpty(metadata.name());
+        return indexEntry.isExposedAs(metadata) && indexEntry.earlierDuplicateCount(key) == 0;
     }
 
     /** Updates the index for a group's added or replaced family, and records the family if it is not exposed. */
     void put(GroupingKey key, @Nullable GroupFamily old, GroupFamily next, long sequence) {
-        GroupFamily claims = claimsOf(old, next);
-        if (claims == null && exposes(key, next.metadata())) {
+        GroupFamily seriesToCheck = findSeriesToCheck(old, next);
+        if (seriesToCheck == null && isExposedAs(key, next.metadata())) {
             return; // a typical push only changes values
         }
-        FamilyIndexEntry before = named(next.name());
+        FamilyIndexEntry before = entryOrEmpty(next.name());
         FamilyIndexEntry after = before;
-        if (claims != null) {
-            after = claimed(
-                    old == null ? before : relinquished(before, key, old, next), key, claims, untypedFits, sequence);
+        if (seriesToCheck != null) {
+            after = registerSeries(
+                    old == null ? before : unregisterReplacedFamily(before, key, old, next), key, seriesToCheck, isUntypedCompatible, sequence);
         }
-        FamilyIndexEntry put = putNamed(before, after.described(next.metadata()));
-        if (put.earlierDuplicates(key) > 0
-                || put.isWithheld()
-                || !isExposed(put, next.metadata().type())
-                || (untypedFits && put.isTornApartSince(before))) {
+        FamilyIndexEntry stored = replaceEntry(before, after.withHelpAndUnit(next.metadata()));
+        if (stored.earlierDuplicateCount(key) > 0
+                || stored.isWithheld()
+                || !isExposed(stored, next.metadata().type())
+                || (isUntypedCompatible && stored.hasNewTypeConflict(before))) {
             unexposed.add(next.family());
         }
     }
@@ -155,7 +155,7 @@ public final class NameIndexDelta {
      * Returns the series of {@code next} that must be checked for duplicates in other groups, or null if there are
      * none.
      */
-    private @Nullable GroupFamily claimsOf(@Nullable GroupFamily old, GroupFamily next) {
+    private @Nullable GroupFamily findSeriesToCheck(@Nullable GroupFamily old, GroupFamily next) {
         SeriesTree before = old == null ? null : old.tree();
         SeriesTree after = next.tree();
         // If no duplicates are stored, only newly added series can be duplicates.
@@ -163,134 +163,134 @@ public final class NameIndexDelta {
                 && before != null
                 && after != null
                 && old.metadata().type() == next.metadata().type()
-                && !named(next.name()).hasDuplicateSeries()) {
-            SeriesTree added = after.addedSince(before);
+                && !entryOrEmpty(next.name()).hasDuplicateSeries()) {
+            SeriesTree added = after.seriesAddedSince(before);
             return added.size() == 0 ? null : next.with(added);
         }
-        return old != null && old.hasSeriesOf(next) ? null : next;
+        return old != null && old.hasSameSeries(next) ? null : next;
     }
 
     /** Removes a group's family from the index. */
     void remove(GroupingKey key, GroupFamily old) {
-        FamilyIndexEntry before = named(old.name());
-        putNamed(before, unclaimed(before, key, old).without(key, old.metadata().type()));
+        FamilyIndexEntry before = entryOrEmpty(old.name());
+        replaceEntry(before, unregisterSeries(before, key, old).without(key, old.metadata().type()));
     }
 
     /** Moves a family to its group's new key. The series do not change, so neither do their duplicates. */
-    void rename(GroupingKey from, GroupingKey to, FamilyMetadata family) {
-        spendOnHolder(from);
-        spendOnHolder(to);
-        FamilyIndexEntry before = named(family.name());
-        putNamed(
+    void renameGroup(GroupingKey from, GroupingKey to, FamilyMetadata metadata) {
+        chargeIndexUpdate(from);
+        chargeIndexUpdate(to);
+        FamilyIndexEntry before = entryOrEmpty(metadata.name());
+        replaceEntry(
                 before,
-                before.with(to, family, before.earlierDuplicates(from), 0).without(from, family.type()));
+                before.with(to, metadata, before.earlierDuplicateCount(from), 0).without(from, metadata.type()));
     }
 
     /** Returns the other groups that contain a series of the given family, with the same or a compatible type. */
-    public List<GroupingKey> duplicatesOf(GroupingKey key, GroupFamily held) {
-        FamilyIndexEntry named = named(held.name());
-        List<GroupingKey> found = new ArrayList<>(duplicates.ofSameType(named, key, held, false));
-        found.addAll(duplicates.ofOtherTypes(named, key, held, false));
+    public List<GroupingKey> findDuplicates(GroupingKey key, GroupFamily family) {
+        FamilyIndexEntry indexEntry = entryOrEmpty(family.name());
+        List<GroupingKey> found = new ArrayList<>(duplicateSearch.findWithSameType(indexEntry, key, family, false));
+        found.addAll(duplicateSearch.findWithCompatibleType(indexEntry, key, family, false));
         return found;
     }
 
     /** Recomputes the duplicate counts for a metric name, as a node does when it loads its store. */
-    public void recount(String name) {
-        FamilyIndexEntry before = named(name);
+    public void recountDuplicates(String name) {
+        FamilyIndexEntry before = entryOrEmpty(name);
         FamilyIndexEntry after = before.withoutGroups();
-        for (FamilyIndexEntry.Holders holders : before.holders()) {
+        for (FamilyIndexEntry.TypedGroups holders : before.groupsByType()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
                 for (int i = 0; i < leaf.size(); i++) {
-                    after = claimed(after, leaf.key(i), groups.held(leaf.key(i), name), false, holders.since());
+                    after = registerSeries(after, leaf.key(i), groups.requireFamily(leaf.key(i), name), false, holders.since());
                 }
             }
         }
-        putNamed(before, after);
+        replaceEntry(before, after);
     }
 
     /** Loads a persisted index entry. Must be called before loading the groups that use its name. */
-    public void restoreName(FamilyIndexEntry named) {
-        hashChange += named.hash();
-        expose(named);
+    public void loadEntry(FamilyIndexEntry indexEntry) {
+        hashChange += indexEntry.hash();
+        insertEntry(indexEntry);
     }
 
     /** Indexes a persisted family. The index entry keeps its stored HELP text and unit. */
-    void restoreFamily(GroupingKey key, GroupFamily held) {
-        FamilyIndexEntry before = named(held.name());
-        putNamed(before, claimed(before, key, held, false, held.heldSince()));
+    void loadFamily(GroupingKey key, GroupFamily family) {
+        FamilyIndexEntry before = entryOrEmpty(family.name());
+        replaceEntry(before, registerSeries(before, key, family, false, family.createdSequence()));
     }
 
     /** Returns the index entry for a metric name, or an empty entry if no group uses the name. */
-    private FamilyIndexEntry named(String name) {
-        TreePath<String, FamilyIndexEntry> slot = byName.slotNear(name, lastName);
-        lastName = slot;
-        FamilyIndexEntry named = slot.value();
-        return named == null ? FamilyIndexEntry.empty(name) : named;
+    private FamilyIndexEntry entryOrEmpty(String name) {
+        TreePath<String, FamilyIndexEntry> slot = byName.findPathNear(name, lastNamePath);
+        lastNamePath = slot;
+        FamilyIndexEntry indexEntry = slot.value();
+        return indexEntry == null ? FamilyIndexEntry.empty(name) : indexEntry;
     }
 
     /** Returns whether families of the given type are exposed, according to the batch's log format. */
-    private boolean isExposed(FamilyIndexEntry named, MetricType type) {
-        return untypedFits ? named.exposes(type) : named.holders().get(0).type() == type;
+    private boolean isExposed(FamilyIndexEntry indexEntry, MetricType type) {
+        return isUntypedCompatible ? indexEntry.exposes(type) : indexEntry.groupsByType().get(0).type() == type;
     }
 
     /**
      * Returns the index entry with the group added, and with the duplicate counts updated for the family's series.
      *
-     * @param limitsTwins true if the search among other metric types counts toward the comparison limit
+     * @param limitsOtherTypes true if the search among other metric types counts toward the comparison limit
      */
-    private FamilyIndexEntry claimed(
-            FamilyIndexEntry named, GroupingKey key, GroupFamily held, boolean limitsTwins, long sequence) {
-        spendOnHolder(key);
-        List<GroupingKey> found = duplicates.ofSameType(named, key, held, true);
-        List<Duplicate> later = later(found, held);
-        return countAsEarlier(named, later, +1)
-                .withTwins(
-                        duplicates.ofOtherTypes(named, key, held, limitsTwins).size())
-                .with(key, held.metadata(), found.size() - later.size(), sequence);
+    private FamilyIndexEntry registerSeries(
+            FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily family, boolean limitsOtherTypes, long sequence) {
+        chargeIndexUpdate(key);
+        List<GroupingKey> found = duplicateSearch.findWithSameType(indexEntry, key, family, true);
+        List<Duplicate> newerDuplicates = selectNewerDuplicates(found, family);
+        return adjustDuplicateCounts(indexEntry, newerDuplicates, +1)
+                .addCrossTypeDuplicates(
+                        duplicateSearch.findWithCompatibleType(indexEntry, key, family, limitsOtherTypes).size())
+                .with(key, family.metadata(), found.size() - newerDuplicates.size(), sequence);
     }
 
     /** Returns the index entry without the duplicate counts caused by the series of {@code old}. */
-    private FamilyIndexEntry unclaimed(FamilyIndexEntry named, GroupingKey key, GroupFamily old) {
-        spendOnHolder(key);
-        if (!duplicates.isNeededToRemoveFrom(named)) {
-            return named;
+    private FamilyIndexEntry unregisterSeries(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily old) {
+        chargeIndexUpdate(key);
+        if (!duplicateSearch.isRequiredOnRemoval(indexEntry)) {
+            return indexEntry;
         }
-        return countAsEarlier(named, later(duplicates.ofSameType(named, key, old, false), old), -1)
-                .withTwins(-duplicates.ofOtherTypes(named, key, old, false).size());
+        return adjustDuplicateCounts(indexEntry, selectNewerDuplicates(duplicateSearch.findWithSameType(indexEntry, key, old, false), old), -1)
+                .addCrossTypeDuplicates(-duplicateSearch.findWithCompatibleType(indexEntry, key, old, false).size());
     }
 
     /**
      * Removes the duplicate counts caused by {@code old}. Also removes the group from the entry if {@code next} has a
      * different type.
      */
-    private FamilyIndexEntry relinquished(FamilyIndexEntry named, GroupingKey key, GroupFamily old, GroupFamily next) {
-        FamilyIndexEntry relinquished = unclaimed(named, key, old);
+    private FamilyIndexEntry unregisterReplacedFamily(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily old, GroupFamily next) {
+        FamilyIndexEntry updated = unregisterSeries(indexEntry, key, old);
         MetricType type = old.metadata().type();
-        return type == next.metadata().type() ? relinquished : relinquished.without(key, type);
+        return type == next.metadata().type() ? updated : updated.without(key, type);
     }
 
     /**
      * Returns the groups in {@code found} that first stored the metric no earlier than the given family's group did.
      */
-    private List<Duplicate> later(List<GroupingKey> found, GroupFamily held) {
-        List<Duplicate> later = new ArrayList<>();
+    private List<Duplicate> selectNewerDuplicates(List<GroupingKey> found, GroupFamily family) {
+        List<Duplicate> newerDuplicates = new ArrayList<>();
         for (GroupingKey duplicate : found) {
-            GroupFamily other = groups.held(duplicate, held.name());
-            if (other.heldSince() >= held.heldSince()) {
-                later.add(new Duplicate(duplicate, other.metadata()));
+            GroupFamily other = groups.requireFamily(duplicate, family.name());
+            if (other.createdSequence() >= family.createdSequence()) {
+                newerDuplicates.add(new Duplicate(duplicate, other.metadata()));
             }
         }
-        return later;
+        return newerDuplicates;
     }
 
     /** Adds {@code change} (+1 or -1) to each given group's count of earlier duplicates. */
-    private FamilyIndexEntry countAsEarlier(FamilyIndexEntry named, List<Duplicate> later, int change) {
-        FamilyIndexEntry adjusted = named;
-        for (Duplicate duplicate : later) {
-            spendOnHolder(duplicate.key);
+    private FamilyIndexEntry adjustDuplicateCounts(FamilyIndexEntry indexEntry, List<Duplicate> newerDuplicates, int change) {
+        FamilyIndexEntry adjusted = indexEntry;
+        for (Duplicate duplicate : newerDuplicates) {
+            chargeIndexUpdate(duplicate.key);
             adjusted = adjusted.with(
-                    duplicate.key, duplicate.metadata, adjusted.earlierDuplicates(duplicate.key) + change, 0);
-            displaced.add(new FamilyId(duplicate.key, duplicate.metadata.name()));
+                    duplicate.key, duplicate.metadata, adjusted.earlierDuplicateCount(duplicate.key) + change, 0);
+            possiblyHidden.add(new FamilyId(duplicate.key, duplicate.metadata.name()));
         }
         return adjusted;
     }
@@ -301,41 +301,41 @@ public final class NameIndexDelta {
      *
      * @return the entry as it is now stored
      */
-    private FamilyIndexEntry putNamed(FamilyIndexEntry before, FamilyIndexEntry after) {
-        FamilyIndexEntry put = after;
-        if (before.isExposedLike(after)) {
-            byName = byName.slotNear(after.name(), lastName).with(after);
+    private FamilyIndexEntry replaceEntry(FamilyIndexEntry before, FamilyIndexEntry after) {
+        FamilyIndexEntry stored = after;
+        if (before.hasSameExposedType(after)) {
+            byName = byName.findPathNear(after.name(), lastNamePath).withValue(after);
         } else {
             if (!before.isEmpty()) {
-                collide(before, -1);
+                adjustClashCounts(before, -1);
                 byName = byName.without(before.name());
             }
             if (!after.isEmpty()) {
-                put = expose(after);
+                stored = insertEntry(after);
             }
         }
-        if (before.differsInRecord(after)) {
-            groups.work().spendExcused(0, 2L * before.textLength());
+        if (before.differsInStoredFields(after)) {
+            groups.workMeter().spendExempt(0, 2L * before.metadataLength());
             hashChange += (after.isEmpty() ? 0 : after.hash()) - (before.isEmpty() ? 0 : before.hash());
         }
-        return put;
+        return stored;
     }
 
-    private void spendOnHolder(GroupingKey key) {
-        groups.work().spendExcused(HOLDER_STEPS, key.encoded().length);
+    private void chargeIndexUpdate(GroupingKey key) {
+        groups.workMeter().spendExempt(HOLDER_STEPS, key.encoded().length);
     }
 
-    private FamilyIndexEntry expose(FamilyIndexEntry named) {
-        FamilyIndexEntry exposed = named.withEarlierCollisions(earlierCollisions(named));
-        byName = byName.with(named.name(), exposed);
-        collide(named, +1);
-        return exposed;
+    private FamilyIndexEntry insertEntry(FamilyIndexEntry indexEntry) {
+        FamilyIndexEntry inserted = indexEntry.withNameCollisionCount(countEarlierClashes(indexEntry));
+        byName = byName.with(indexEntry.name(), inserted);
+        adjustClashCounts(indexEntry, +1);
+        return inserted;
     }
 
-    private int earlierCollisions(FamilyIndexEntry named) {
+    private int countEarlierClashes(FamilyIndexEntry indexEntry) {
         int earlier = 0;
-        for (FamilyIndexEntry other : NameClashResolver.of(named, byName)) {
-            earlier += NameClashResolver.precedes(other, named) ? 1 : 0;
+        for (FamilyIndexEntry other : NameClashResolver.findClashes(indexEntry, byName)) {
+            earlier += NameClashResolver.precedes(other, indexEntry) ? 1 : 0;
         }
         return earlier;
     }
@@ -344,10 +344,10 @@ public final class NameIndexDelta {
      * Updates the clash counts of the newer names that clash with an index entry that is being added (+1) or removed
      * (-1).
      */
-    private void collide(FamilyIndexEntry named, int change) {
-        for (FamilyIndexEntry other : NameClashResolver.of(named, byName)) {
-            if (NameClashResolver.precedes(named, other)) {
-                byName = byName.with(other.name(), other.withEarlierCollisions(other.earlierCollisions() + change));
+    private void adjustClashCounts(FamilyIndexEntry indexEntry, int change) {
+        for (FamilyIndexEntry other : NameClashResolver.findClashes(indexEntry, byName)) {
+            if (NameClashResolver.precedes(indexEntry, other)) {
+                byName = byName.with(other.name(), other.withNameCollisionCount(other.nameCollisionCount() + change));
             }
         }
     }

@@ -16,54 +16,54 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PushCheck {
     private final GroupsDelta delta;
-    private final GroupsDelta.Savepoint before;
+    private final GroupsDelta.Savepoint savepoint;
     private final boolean checksConsistency;
     private final StoreLimits limits;
 
     public PushCheck(GroupsDelta delta, boolean checksConsistency, StoreLimits limits) {
         this.delta = delta;
-        this.before = delta.savepoint();
+        this.savepoint = delta.savepoint();
         this.checksConsistency = checksConsistency;
         this.limits = limits;
     }
 
     /** Applies the changes, and returns null if they are accepted. Otherwise rolls them back and returns the reason. */
-    public @Nullable Refusal change(GroupingKey key, Runnable changes) {
+    public @Nullable Refusal applyOrRollBack(GroupingKey key, Runnable changes) {
         Refusal refusal;
         try {
             changes.run();
-            refusal = refusal(key);
-        } catch (EntryWorkMeter.ExceededException e) {
-            refusal = Refusal.because(e, delta.work());
+            refusal = validate(key);
+        } catch (EntryWorkMeter.LimitExceededException e) {
+            refusal = Refusal.from(e, delta.workMeter());
         }
         if (refusal != null) {
-            delta.restore(before);
+            delta.rollBackTo(savepoint);
         }
         return refusal;
     }
 
-    private @Nullable Refusal refusal(GroupingKey key) {
-        if (delta.names().isTooMuchToCompare()) {
-            return new Refusal(Outcome.Cause.INCONSISTENT, LegacyDuplicateSearch.TOO_MUCH);
+    private @Nullable Refusal validate(GroupingKey key) {
+        if (delta.nameIndex().isComparisonLimitExceeded()) {
+            return new Refusal(Outcome.Cause.INCONSISTENT, LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE);
         }
-        String excess = delta.excess(before, limits);
-        if (excess != null) {
-            return new Refusal(Outcome.Cause.LIMIT, excess);
+        String limitError = delta.checkLimits(savepoint, limits);
+        if (limitError != null) {
+            return new Refusal(Outcome.Cause.LIMIT, limitError);
         }
-        Refusal byRule =
-                delta.rules().excess(before.rules(), () -> delta.seriesOf(Objects.requireNonNull(delta.group(key))));
-        return byRule == null && checksConsistency ? conflicts(key) : byRule;
+        Refusal ruleRefusal =
+                delta.rules().checkLimits(savepoint.rules(), () -> delta.countSeries(Objects.requireNonNull(delta.group(key))));
+        return ruleRefusal == null && checksConsistency ? checkConflicts(key) : ruleRefusal;
     }
 
-    private @Nullable Refusal conflicts(GroupingKey key) {
+    private @Nullable Refusal checkConflicts(GroupingKey key) {
         RefusalMessageBuilder conflicts = new RefusalMessageBuilder();
         ConflictMessages messages = new ConflictMessages(delta);
-        for (MetricFamily family : delta.names().unexposed()) {
-            conflicts.add(() -> messages.of(key, family));
+        for (MetricFamily family : delta.nameIndex().unexposedFamilies()) {
+            conflicts.add(() -> messages.describeUnexposed(key, family));
         }
-        for (NameIndexDelta.FamilyId other : delta.names().newlyWithheld(before.names())) {
-            conflicts.add(() -> messages.takenFrom(key, other.key(), other.name()));
+        for (NameIndexDelta.FamilyId other : delta.nameIndex().findNewlyHiddenFamilies(savepoint.nameIndex())) {
+            conflicts.add(() -> messages.describeHiddenSeries(key, other.key(), other.name()));
         }
-        return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.text());
+        return conflicts.isEmpty() ? null : new Refusal(Outcome.Cause.INCONSISTENT, conflicts.build());
     }
 }

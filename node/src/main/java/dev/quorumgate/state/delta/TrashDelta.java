@@ -23,7 +23,7 @@ public final class TrashDelta {
     private final EntryWorkMeter work;
     private final long timeNanos;
     private final long bytesMax;
-    private final Consumer<GroupingKey> afterDrop;
+    private final Consumer<GroupingKey> onEvicted;
     private Trash trash;
 
     /** The ID of the deletion for which {@link #bytesOfLaterDeletions} was computed. */
@@ -34,41 +34,41 @@ public final class TrashDelta {
     /**
      * Creates a working copy of the trash.
      *
-     * @param afterDrop called with the key of each group that can no longer be restored
+     * @param onEvicted called with the key of each group that can no longer be restored
      */
     TrashDelta(
-            Trash trash, GroupsDelta groups, OptionalLong bytesMax, long timeNanos, Consumer<GroupingKey> afterDrop) {
+            Trash trash, GroupsDelta groups, OptionalLong bytesMax, long timeNanos, Consumer<GroupingKey> onEvicted) {
         this.trash = trash;
         this.groups = groups;
         this.format = groups.format();
-        this.work = groups.work();
+        this.work = groups.workMeter();
         this.bytesMax = bytesMax.orElse(trash.bytes());
         this.timeNanos = timeNanos;
-        this.afterDrop = afterDrop;
+        this.onEvicted = onEvicted;
     }
 
-    Trash current() {
+    Trash snapshot() {
         return trash;
     }
 
-    void restore(Trash savepoint) {
+    void rollBackTo(Trash savepoint) {
         trash = savepoint;
     }
 
     /** Returns the deleted group with the given key, or null if it is not in the trash or has expired. */
-    public @Nullable DeletedGroup group(GroupingKey key) {
+    public @Nullable DeletedGroup findGroup(GroupingKey key) {
         DeletedGroup deleted = trash.byKey().get(key);
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
     /** Returns the series that a deletion removed from the given group, or null if they cannot be restored. */
-    public @Nullable DeletedGroup series(GroupingKey key, long deletion) {
-        DeletedGroup deleted = series(deletion);
+    public @Nullable DeletedGroup findDeletedSeries(GroupingKey key, long deletion) {
+        DeletedGroup deleted = findDeletedSeries(deletion);
         return deleted == null || !deleted.key().equals(key) ? null : deleted;
     }
 
     /** Returns the series that a deletion removed, or null if they cannot be restored. */
-    public @Nullable DeletedGroup series(long deletion) {
+    public @Nullable DeletedGroup findDeletedSeries(long deletion) {
         DeletedGroup deleted = trash.series().get(deletion);
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
@@ -79,31 +79,31 @@ public final class TrashDelta {
      * @param deletion the sequence number of the command that started the deletion
      * @return false if the group does not fit, because this deletion has filled the trash
      */
-    public boolean add(Group group, DeletedGroup.Remains remains, long deletion) {
-        DeletedGroup earlier = group(group.key());
-        boolean hasLess =
+    public boolean add(Group group, DeletedGroup.UndoState remains, long deletion) {
+        DeletedGroup earlier = findGroup(group.key());
+        boolean wouldLoseMetrics =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
-        if (!format.keepsHistory() || (hasLess && !(group.isExpired() && format.restoresExpiredGroups()))) {
+        if (!format.supportsHistoryAndTrash() || (wouldLoseMetrics && !(group.isExpired() && format.restoresExpiredGroups()))) {
             return true; // a refused push's record must not replace metrics
         }
         // The metrics of an expired group have the same push time, so they move to this deletion.
-        Group kept = hasLess ? Objects.requireNonNull(earlier).group() : group;
+        Group kept = wouldLoseMetrics ? Objects.requireNonNull(earlier).group() : group;
         Optional.ofNullable(trash.byKey().get(group.key())).ifPresent(this::remove);
-        spendOn(kept);
+        chargeGroupWork(kept);
         DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos, remains);
-        boolean fits = deleted.bytes() <= roomFor(deletion);
+        boolean fits = deleted.bytes() <= availableBytesFor(deletion);
         if (fits) {
             trash = trash.with(deleted);
         } else {
-            afterDrop.accept(group.key());
+            onEvicted.accept(group.key());
         }
         return fits;
     }
 
     /** Adds deleted series, replacing any series stored for the same deletion. Returns false if they do not fit. */
     public boolean addSeries(DeletedGroup series) {
-        spendOn(series.group());
-        boolean fits = series.bytes() <= roomFor(series.deletion()) + trash.bytesOf(series.deletion());
+        chargeGroupWork(series.group());
+        boolean fits = series.bytes() <= availableBytesFor(series.deletion()) + trash.bytesOfDeletion(series.deletion());
         if (fits) {
             trash = trash.withSeries(series);
         }
@@ -111,11 +111,11 @@ public final class TrashDelta {
     }
 
     /** Returns the restorable series deletions of one group. */
-    public List<DeletedGroup> seriesOf(GroupingKey key) {
-        work.spendExcused(trash.series().size(), 0);
+    public List<DeletedGroup> findSeriesDeletions(GroupingKey key) {
+        work.spendExempt(trash.series().size(), 0);
         List<DeletedGroup> found = new ArrayList<>();
         trash.series().forEachEntry((id, deleted) -> {
-            if (groups.presentKey(deleted.key()).equals(key) && !deleted.isExpired(timeNanos)) {
+            if (groups.resolveKey(deleted.key()).equals(key) && !deleted.isExpired(timeNanos)) {
                 found.add(deleted);
             }
         });
@@ -123,13 +123,13 @@ public final class TrashDelta {
     }
 
     /** Replaces a deleted group or a series deletion with the portion that remains in the trash. */
-    public void reduce(DeletedGroup rest) {
-        spendOn(rest.group());
-        trash = trash.series().get(rest.deletion()) == null ? trash.with(rest) : trash.withSeries(rest);
+    public void replaceWithRemainder(DeletedGroup remainder) {
+        chargeGroupWork(remainder.group());
+        trash = trash.series().get(remainder.deletion()) == null ? trash.with(remainder) : trash.withSeries(remainder);
     }
 
     public void remove(DeletedGroup deleted) {
-        spendOn(deleted.group());
+        chargeGroupWork(deleted.group());
         trash = trash.without(deleted);
     }
 
@@ -137,12 +137,12 @@ public final class TrashDelta {
      * Returns the bytes still available to a deletion. Later deletions can overtake a deletion that spans several
      * entries, and are not evicted for it.
      */
-    private long roomFor(long deletion) {
-        if (format.deletesInSteps() && deletion != currentDeletion) {
+    private long availableBytesFor(long deletion) {
+        if (format.supportsMultiEntryDeletion() && deletion != currentDeletion) {
             currentDeletion = deletion;
-            bytesOfLaterDeletions = trash.bytesAfter(deletion);
+            bytesOfLaterDeletions = trash.bytesOfLaterDeletions(deletion);
         }
-        return bytesMax - bytesOfLaterDeletions - trash.bytesOf(deletion);
+        return bytesMax - bytesOfLaterDeletions - trash.bytesOfDeletion(deletion);
     }
 
     /**
@@ -150,36 +150,36 @@ public final class TrashDelta {
      * entry during a brief alarm would empty the trash.
      */
     public void shrink() {
-        if (format.keepsHistory()) {
-            shrinkTo(bytesMax, EntryWorkMeter.SLICE_STEPS / 2);
+        if (format.supportsHistoryAndTrash()) {
+            shrinkTo(bytesMax, EntryWorkMeter.SLICE_UNITS / 2);
         }
     }
 
     /** Resumes a {@link #shrink} that paused at its work limit. */
     public void continueShrinking() {
-        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkMeter.SLICE_STEPS));
+        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkMeter.SLICE_UNITS));
     }
 
     private void shrinkTo(long bytes, long stepsMax) {
-        dropOldest(bytes, stepsMax);
+        evictOldest(bytes, stepsMax);
         OptionalLong goal = trash.bytes() > bytes ? OptionalLong.of(bytes) : OptionalLong.empty();
         groups.setBacklog(groups.backlog().withTrashBytesGoal(goal));
     }
 
     /** Evicts expired groups, and the oldest groups while the trash exceeds the target size. */
-    void dropOldest(long bytesLeft, long stepsMax) {
-        long pauseAt = format.deletesInSteps() ? work.steps() + stepsMax : Long.MAX_VALUE;
-        DeletedGroup oldest = trash.oldest();
-        while (oldest != null && (oldest.isExpired(timeNanos) || trash.bytes() > bytesLeft) && work.steps() < pauseAt) {
+    void evictOldest(long targetBytes, long stepsMax) {
+        long pauseAt = format.supportsMultiEntryDeletion() ? work.unitsUsed() + stepsMax : Long.MAX_VALUE;
+        DeletedGroup oldest = trash.oldestEntry();
+        while (oldest != null && (oldest.isExpired(timeNanos) || trash.bytes() > targetBytes) && work.unitsUsed() < pauseAt) {
             remove(oldest);
-            afterDrop.accept(oldest.key());
-            oldest = trash.oldest();
+            onEvicted.accept(oldest.key());
+            oldest = trash.oldestEntry();
         }
     }
 
     /** Charges the work of adding or removing a group. Computing the group's size and hash reads all its families. */
-    private void spendOn(Group group) {
-        work.spendExcused(
+    private void chargeGroupWork(Group group) {
+        work.spendExempt(
                 GROUP_STEPS + FAMILY_STEPS * group.families().size(),
                 4L * group.key().encoded().length + 3 * group.families().workToUnpack());
     }

@@ -17,7 +17,7 @@ public record Caller(long sequence, Permissions permissions, List<String> userNa
         return new Caller(sequence, Permissions.ALL, List.of(), Optional.empty());
     }
 
-    public Caller withKey(Optional<UUID> key) {
+    public Caller withIdempotencyKey(Optional<UUID> key) {
         return new Caller(sequence, permissions, userNames, key);
     }
 }

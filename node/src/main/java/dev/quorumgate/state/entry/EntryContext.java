@@ -18,7 +18,7 @@ public final class EntryContext {
     private final GroupsDelta groups;
     private final HistoryDelta history;
     private final Totals totals;
-    private final RunRecorder runs;
+    private final RunRecorder runRecorder;
     private long sequence;
 
     public EntryContext(StateView view, Batch batch) {
@@ -28,7 +28,7 @@ public final class EntryContext {
         this.groups = new GroupsDelta(view, EntryFormat.of(view, batch));
         this.history = new HistoryDelta(view, groups, batch.trashBytesMax(), batch.quota(), timeNanos);
         this.totals = new Totals(groups, timeNanos);
-        this.runs = new RunRecorder(groups, history, timeNanos);
+        this.runRecorder = new RunRecorder(groups, history, timeNanos);
     }
 
     public EntryFormat format() {
@@ -40,8 +40,8 @@ public final class EntryContext {
         return timeNanos;
     }
 
-    public EntryWorkMeter work() {
-        return groups.work();
+    public EntryWorkMeter workMeter() {
+        return groups.workMeter();
     }
 
     public GroupsDelta groups() {
@@ -60,8 +60,8 @@ public final class EntryContext {
         return totals;
     }
 
-    public RunRecorder runs() {
-        return runs;
+    public RunRecorder runRecorder() {
+        return runRecorder;
     }
 
     /** Returns the last assigned sequence number. See {@link StateView.Position#sequence}. */
@@ -76,7 +76,7 @@ public final class EntryContext {
     }
 
     /** Builds the state view that results from the entry. */
-    public StateView finish() {
-        return groups.view(index, sequence, timeNanos, history.finish(), format().stored());
+    public StateView buildView() {
+        return groups.buildView(index, sequence, timeNanos, history.finish(), format().storedFormat());
     }
 }

@@ -37,8 +37,8 @@ public final class PushTransaction {
         this.delta = entry.groups();
         this.push = push;
         this.sequence = sequence;
-        Command.Times imported =
-                push.imported().isEmpty() ? null : push.imported().get().notAfter(entry.timeNanos());
+        Command.ImportMetadata imported =
+                push.imported().isEmpty() ? null : push.imported().get().withTimesCappedAt(entry.timeNanos());
         this.pushedAtNanos = imported == null ? entry.timeNanos() : imported.pushedAtNanos();
         this.failedAtNanos = imported == null ? 0 : imported.failedAtNanos();
     }
@@ -48,8 +48,8 @@ public final class PushTransaction {
         List<GroupFamily> written = new ArrayList<>(push.families().size());
         for (MetricFamily family : push.families()) {
             if (family.metricCount() > 0) {
-                entry.work().spendExcused(0, family.byteCount());
-                written.add(new GroupFamily(family, sequence, pushedAtNanos, delta.renewal()));
+                entry.workMeter().spendExempt(0, family.byteCount());
+                written.add(new GroupFamily(family, sequence, pushedAtNanos, delta.renewalNanos()));
             }
         }
         return apply(written);
@@ -57,11 +57,11 @@ public final class PushTransaction {
 
     /** Applies the push like {@link #apply()}, using families that are already in their stored form. */
     public @Nullable Refusal apply(List<GroupFamily> written) {
-        Group old = delta.groupOrEmpty(delta.presentKey(push.key()), sequence);
+        Group old = delta.groupOrEmpty(delta.resolveKey(push.key()), sequence);
         int stored = old.families().size();
         int limit = entry.format().metricNamesMax(push.families().size());
         if (stored + push.families().size() > limit) {
-            long families = familiesAfter(old.families());
+            long families = countFamiliesAfterPush(old.families());
             if (families > Math.max(limit, stored)) {
                 return new Refusal(
                         Outcome.Cause.TOO_LARGE,
@@ -69,10 +69,10 @@ public final class PushTransaction {
                                 + "; use labels instead of names, or spread the metrics over several groups");
             }
         }
-        return new PushCheck(delta, push.checked(), push.limits()).change(old.key(), () -> replaceGroup(old, written));
+        return new PushCheck(delta, push.checked(), push.limits()).applyOrRollBack(old.key(), () -> replaceGroup(old, written));
     }
 
-    private long familiesAfter(GroupFamilies stored) {
+    private long countFamiliesAfterPush(GroupFamilies stored) {
         boolean keepsOthers = push.scope() == Command.Scope.NAMED_FAMILIES;
         long families = keepsOthers ? stored.size() : 0;
         for (MetricFamily family : push.families()) {
@@ -84,44 +84,44 @@ public final class PushTransaction {
 
     private void replaceGroup(Group old, List<GroupFamily> written) {
         Group.Builder next = old.toBuilder()
-                .pushed(entry.format().deletesInSteps() ? sequence : 0, pushedAtNanos)
-                .failure(failure(old))
-                .pace(pace(old))
-                .renewed(delta.rules().renewal());
+                .recordPush(entry.format().supportsMultiEntryDeletion() ? sequence : 0, pushedAtNanos)
+                .failure(selectLastFailure(old))
+                .runIntervals(computeRunIntervals(old))
+                .renewedNanos(delta.rules().renewalTimeNanos());
         if (push.scope() == Command.Scope.GROUP) {
-            entry.work().spendExcused(old.families().size() / 2, 0);
+            entry.workMeter().spendExempt(old.families().size() / 2, 0);
             // Only a PUT records its source, because several sources may legitimately POST to one group.
             next.sources(old.sources().with(push.source())).hasExports(false);
-            delta.write(next.build(), written, replaced(old, written), sequence);
+            delta.write(next.build(), written, findNamesRemovedByPut(old, written), sequence);
         } else {
-            delta.write(next.build(), written, emptied(old.families()), sequence);
+            delta.write(next.build(), written, findNamesRemovedByPost(old.families()), sequence);
         }
     }
 
-    private RunIntervals pace(Group old) {
-        if (!entry.format().keepsPace() || push.imported().isPresent()) {
-            return old.pace();
+    private RunIntervals computeRunIntervals(Group old) {
+        if (!entry.format().supportsRunIntervals() || push.imported().isPresent()) {
+            return old.runIntervals();
         }
-        RunIntervals before = entry.history().paceOf(old);
+        RunIntervals before = entry.history().runIntervalsOf(old);
         if (push.families().isEmpty() && push.scope() == Command.Scope.NAMED_FAMILIES) {
-            return before.pushedNothing(entry.timeNanos());
+            return before.withEmptyPush(entry.timeNanos());
         }
         // Without run intervals, an existing group would look like a group that was pushed repeatedly before format 9.
-        return before.isEmpty() && old.since() != sequence
+        return before.isEmpty() && old.createdSequence() != sequence
                 ? RunIntervals.of(entry.timeNanos())
-                : before.ran(entry.timeNanos());
+                : before.withRun(entry.timeNanos());
     }
 
     /** Returns the names of the stored families that are missing from a PUT, except the gauges set by pings. */
-    private static List<String> replaced(Group old, List<GroupFamily> written) {
+    private static List<String> findNamesRemovedByPut(Group old, List<GroupFamily> written) {
         List<String> others = old.families().namesExcept(written);
         return old.runs().isEmpty()
                 ? others
-                : others.stream().filter(name -> !RunFamilies.has(name)).toList();
+                : others.stream().filter(name -> !RunFamilies.isRunFamily(name)).toList();
     }
 
     /** Returns the group's last failure, either in this cluster or in the gateway that the group is imported from. */
-    private Group.Failure failure(Group old) {
+    private Group.Failure selectLastFailure(Group old) {
         return old.failure().timeNanos() >= failedAtNanos
                         || (!entry.format().tracksImports() && delta.group(old.key()) != null)
                 ? old.failure()
@@ -129,13 +129,13 @@ public final class PushTransaction {
     }
 
     /** Returns the names of the stored families that a POST includes without any series. */
-    private List<String> emptied(GroupFamilies stored) {
-        List<String> emptied = new ArrayList<>();
+    private List<String> findNamesRemovedByPost(GroupFamilies stored) {
+        List<String> names = new ArrayList<>();
         for (MetricFamily family : push.families()) {
             if (family.metricCount() == 0 && stored.get(family.name()) != null) {
-                emptied.add(family.name());
+                names.add(family.name());
             }
         }
-        return emptied;
+        return names;
     }
 }

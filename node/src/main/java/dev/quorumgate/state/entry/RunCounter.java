@@ -20,15 +20,15 @@ import java.util.stream.Stream;
  */
 public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos) {
     /** The window before a job's first ping in which a push is attributed to the same run. */
-    private static final long FIRST_END_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long FIRST_PING_WINDOW_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** Counts a push that was evaluated against a failure condition. */
-    public void pushed(GroupingKey key, RunHistory runs, boolean hasFailed) {
+    public void recordPush(GroupingKey key, RunHistory runs, boolean hasFailed) {
         // Format 8 counts a failed push in addition to its ping.
         if (delta.format().countsRunsOnce()
                 ? !countsOnlyPings(key, runs)
-                : hasFailed || runs.pings().ended().isEmpty()) {
-            history.changeLedger(key.job(), ledger -> ledger.counting(result(hasFailed), timeNanos));
+                : hasFailed || runs.pings().finishedRuns().isEmpty()) {
+            history.updateRunCounters(key.job(), counters -> counters.increment(toRunResult(hasFailed), timeNanos));
         }
     }
 
@@ -36,68 +36,68 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
      * Counts the run of an exporting process. If failure conditions apply, the result stays pending until the process
      * stops exporting.
      */
-    public void exported(GroupingKey key, RunHistory runs, Run run, boolean begins) {
-        if (begins
+    public void recordExport(GroupingKey key, RunHistory runs, Run run, boolean startsRun) {
+        if (startsRun
                 ? countsOnlyPings(key, runs)
-                : !history.ledgers().of(key.job()).at(timeNanos).isOpen(run.id())) {
+                : !history.runCounters().forJob(key.job()).advanceTo(timeNanos).isPending(run.id())) {
             return;
         }
-        boolean isJudged = !begins
-                || !delta.rules().document().conditionsOf(key, delta.matching()).isEmpty();
-        history.changeLedger(
+        boolean hasConditions = !startsRun
+                || !delta.rules().document().failureConditionsOf(key, delta.matcher()).isEmpty();
+        history.updateRunCounters(
                 key.job(),
-                ledger -> isJudged
-                        ? ledger.opening(new JobRunCounters.Open(
-                                run.id(), ProcessHistory.silentAt(run), result(run.isFailure())))
-                        : ledger.counting(JobRunCounters.Result.OK, timeNanos));
+                counters -> hasConditions
+                        ? counters.withPendingRun(new JobRunCounters.PendingRun(
+                                run.id(), ProcessHistory.inactiveAtNanos(run), toRunResult(run.isFailure())))
+                        : counters.increment(JobRunCounters.Result.OK, timeNanos));
     }
 
     private boolean countsOnlyPings(GroupingKey key, RunHistory runs) {
         return delta.format().countsRunsOnce()
-                && (history.ledgers().of(key.job()).hasPinged()
-                        || !runs.pings().ended().isEmpty());
+                && (history.runCounters().forJob(key.job()).hasPinged()
+                        || !runs.pings().finishedRuns().isEmpty());
     }
 
     /** Counts a ping that has already been added to {@code runs}. */
-    public void pinged(GroupingKey key, RunHistory runs, Command.Ping ping) {
-        history.changeLedger(key.job(), ledger -> switch (ping.signal()) {
-            case LOG -> ledger;
-            case START -> started(ledger, key, runs, ping.runId());
-            case EXIT, FAIL -> ended(ledger, key, runs);
+    public void recordPing(GroupingKey key, RunHistory runs, Command.Ping ping) {
+        history.updateRunCounters(key.job(), counters -> switch (ping.signal()) {
+            case LOG -> counters;
+            case START -> recordRunStart(counters, key, runs, ping.runId());
+            case EXIT, FAIL -> recordRunEnd(counters, key, runs);
         });
     }
 
-    private JobRunCounters started(JobRunCounters ledger, GroupingKey key, RunHistory runs, long runId) {
-        Duration limit = ledger.runLimit(
+    private JobRunCounters recordRunStart(JobRunCounters counters, GroupingKey key, RunHistory runs, long runId) {
+        Duration limit = counters.maxRunDuration(
                 key,
                 runs.pings(),
-                ledger.settings().with(runs.settings()),
+                counters.settings().with(runs.settings()),
                 delta.rules().document(),
-                delta.matching());
-        return (delta.format().countsRunsOnce() ? ledger.pinged() : ledger)
-                .opening(new JobRunCounters.Open(
-                        idOfStart(key, timeNanos, runId),
+                delta.matcher());
+        return (delta.format().countsRunsOnce() ? counters.markPinged() : counters)
+                .withPendingRun(new JobRunCounters.PendingRun(
+                        computeOpenRunId(key, timeNanos, runId),
                         timeNanos + limit.toNanos(),
                         JobRunCounters.Result.UNFINISHED));
     }
 
-    private JobRunCounters ended(JobRunCounters ledger, GroupingKey key, RunHistory runs) {
-        Run run = runs.pings().last().orElseThrow();
-        long id = idOfStart(key, run.startNanos(), run.id());
-        JobRunCounters next = run.duration().map(ledger::took).orElse(ledger).closing(id);
+    private JobRunCounters recordRunEnd(JobRunCounters counters, GroupingKey key, RunHistory runs) {
+        Run run = runs.pings().lastFinishedRun().orElseThrow();
+        long id = computeOpenRunId(key, run.startNanos(), run.id());
+        JobRunCounters next = run.duration().map(counters::withRunDuration).orElse(counters).withoutPendingRun(id);
         if (!delta.format().countsRunsOnce()) {
-            return next.counting(result(run.isFailure()), timeNanos);
+            return next.increment(toRunResult(run.isFailure()), timeNanos);
         }
         boolean wasUnfinished = run.startNanos() != 0
-                && !ledger.isOpen(id)
-                && ledger.failedAtNanos() > run.startNanos()
-                && ledger.count(JobRunCounters.Result.UNFINISHED, timeNanos) > 0;
+                && !counters.isPending(id)
+                && counters.failedAtNanos() > run.startNanos()
+                && counters.count(JobRunCounters.Result.UNFINISHED, timeNanos) > 0;
         if (wasUnfinished) {
             return next;
         }
-        return (hasCountedFirstRun(ledger, key, runs) ? JobRunCounters.EMPTY.with(ledger.description()) : next)
-                .pinged()
-                .counting(result(run.isFailure() || hasMetCondition(key, runs, run)), timeNanos);
+        return (hasCountedFirstRun(counters, key, runs) ? JobRunCounters.EMPTY.with(counters.jobWideSettings()) : next)
+                .markPinged()
+                .increment(toRunResult(run.isFailure() || hasMetFailureCondition(key, runs, run)), timeNanos);
     }
 
     /**
@@ -105,50 +105,50 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
      * before the job is known to send pings. The caller reverts that count, and Prometheus treats the drop to 0 as a
      * counter reset.
      */
-    private boolean hasCountedFirstRun(JobRunCounters ledger, GroupingKey key, RunHistory runs) {
-        return !ledger.hasPinged()
-                && runs.pings().ended().size() == 1
-                && ledger.open().size()
-                                + ledger.counts().stream()
+    private boolean hasCountedFirstRun(JobRunCounters counters, GroupingKey key, RunHistory runs) {
+        return !counters.hasPinged()
+                && runs.pings().finishedRuns().size() == 1
+                && counters.pendingRuns().size()
+                                + counters.counts().stream()
                                         .mapToLong(Long::longValue)
                                         .sum()
                         == 1
-                && timeNanos - history.lastRunOf(key.job()) < FIRST_END_NANOS;
+                && timeNanos - history.lastRunNanos(key.job()) < FIRST_PING_WINDOW_NANOS;
     }
 
     /**
      * Returns whether a push or an export met a failure condition during the run. Exports usually go to the job-level
      * group, so only the start time and the host link them to a run in another group.
      */
-    private boolean hasMetCondition(GroupingKey key, RunHistory runs, Run end) {
-        List<Run> ends = runs.pings().ended();
-        long from = end.startNanos() != 0
+    private boolean hasMetFailureCondition(GroupingKey key, RunHistory runs, Run end) {
+        List<Run> endedRuns = runs.pings().finishedRuns();
+        long fromNanos = end.startNanos() != 0
                 ? end.startNanos()
-                : ends.size() == 1
-                        ? timeNanos - FIRST_END_NANOS
-                        : ends.get(ends.size() - 2).timeNanos() + 1;
-        Group ofJob = end.startNanos() == 0 ? null : delta.group(GroupingKey.ofJob(key.job()));
-        List<Run> meanwhile = ofJob == null
+                : endedRuns.size() == 1
+                        ? timeNanos - FIRST_PING_WINDOW_NANOS
+                        : endedRuns.get(endedRuns.size() - 2).timeNanos() + 1;
+        Group jobGroup = end.startNanos() == 0 ? null : delta.group(GroupingKey.ofJob(key.job()));
+        List<Run> concurrentRuns = jobGroup == null
                 ? List.of()
-                : ofJob.runs().processes().runs().stream()
-                        .filter(run -> run.timeNanos() >= from)
+                : jobGroup.runs().processes().runs().stream()
+                        .filter(run -> run.timeNanos() >= fromNanos)
                         .toList();
-        Stream<Run> ofItsHost = meanwhile.stream()
-                .filter(run -> meanwhile.size() == 1
+        Stream<Run> sameHostRuns = concurrentRuns.stream()
+                .filter(run -> concurrentRuns.size() == 1
                         || (!run.host().isEmpty()
                                 && (run.host().equals(end.host())
                                         || key.labels().stream()
                                                 .anyMatch(label -> label.value().equals(run.host())))));
-        return Stream.concat(Stream.concat(runs.pushes().stream(), runs.processes().runs().stream()), ofItsHost)
-                .anyMatch(run -> run.timeNanos() >= from && run.isFailure() && run.kind() != Run.Kind.REFUSED);
+        return Stream.concat(Stream.concat(runs.pushes().stream(), runs.processes().runs().stream()), sameHostRuns)
+                .anyMatch(run -> run.timeNanos() >= fromNanos && run.isFailure() && run.kind() != Run.Kind.REFUSED);
     }
 
     /** Returns the ID under which the run counters track a started run. */
-    public static long idOfStart(GroupingKey key, long startNanos, long runId) {
-        return Hash64.mix(Hash64.mix(key.hash64(), startNanos), Run.isIdOfRun(runId) ? runId : 0);
+    public static long computeOpenRunId(GroupingKey key, long startNanos, long runId) {
+        return Hash64.mix(Hash64.mix(key.hash64(), startNanos), Run.isClientRunId(runId) ? runId : 0);
     }
 
-    private static JobRunCounters.Result result(boolean hasFailed) {
+    private static JobRunCounters.Result toRunResult(boolean hasFailed) {
         return hasFailed ? JobRunCounters.Result.FAILED : JobRunCounters.Result.OK;
     }
 }

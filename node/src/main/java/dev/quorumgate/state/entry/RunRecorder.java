@@ -37,7 +37,7 @@ public final class RunRecorder {
         this.timeNanos = timeNanos;
     }
 
-    public RunCounter counter() {
+    public RunCounter runCounter() {
         return new RunCounter(delta, history, timeNanos);
     }
 
@@ -46,73 +46,73 @@ public final class RunRecorder {
      *
      * @param key the key of the group that the push changed
      */
-    public void pushed(Command.Push push, GroupingKey key) {
+    public void recordPush(Command.Push push, GroupingKey key) {
         Group group = Objects.requireNonNull(delta.group(key));
         RunHistory before = history.runsOf(group);
-        history.forgetGone(key);
-        if (group.pace().emptyPushNanos() != 0) {
+        history.removeTombstone(key);
+        if (group.runIntervals().emptyPushNanos() != 0) {
             delta.setRuns(group, before);
             return; // an empty POST is not a run
         }
-        history.ran(key);
-        history.forgetRefusal(key);
+        history.recordRun(key);
+        history.clearRefusal(key);
         if (delta.rules().document().recordsRuns() || !before.isEmpty()) {
-            RunHistory runs = counted(key, before);
+            RunHistory runs = updateRunTimes(key, before);
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
                 runs = runs.with(ProcessHistory.NONE);
             }
-            delta.setRuns(group, verdict(push, key, runs).map(runs::with).orElse(runs));
+            delta.setRuns(group, evaluateFailureConditions(push, key, runs).map(runs::with).orElse(runs));
         }
     }
 
     /**
      * Records an OTLP export in the group's run history.
      *
-     * @param begins true if this is the run's first export
+     * @param startsRun true if this is the run's first export
      * @param isLatest true if the export is newer than all other exports of its run
-     * @param push {@code REFUSED} if the export was partly rejected, {@code RECOVERED} if it can clear an earlier
+     * @param pushStatus {@code REFUSED} if the export was partly rejected, {@code RECOVERED} if it can clear an earlier
      *     rejection, or empty if neither
      */
-    public void exported(GroupingKey key, Run run, boolean begins, boolean isLatest, Optional<Run.Kind> push) {
-        history.forgetRefusal(key);
+    public void recordExport(GroupingKey key, Run run, boolean startsRun, boolean isLatest, Optional<Run.Kind> pushStatus) {
+        history.clearRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
         RunHistory runs = history.runsOf(group);
-        history.forgetGone(key);
-        counter().exported(key, runs, run, begins);
+        history.removeTombstone(key);
+        runCounter().recordExport(key, runs, run, startsRun);
         // A warm serverless function flushes once per invocation.
-        if (begins
+        if (startsRun
                 || (isLatest
                         && runs.processes()
                                 .find(run.id())
-                                .filter(known -> timeNanos > ProcessHistory.silentAt(known))
+                                .filter(recorded -> timeNanos > ProcessHistory.inactiveAtNanos(recorded))
                                 .isPresent())) {
-            history.ran(key);
-            runs = counted(key, runs);
+            history.recordRun(key);
+            runs = updateRunTimes(key, runs);
         }
         // A delayed export from an old run must not determine the group's state.
         if (isLatest
                 || runs.processes()
                         .find(run.id())
-                        .filter(known -> known.kind() != run.kind())
+                        .filter(recorded -> recorded.kind() != run.kind())
                         .isPresent()) {
-            runs = runs.with(runs.processes().with(run, delta.format().keepsHosts()));
+            runs = runs.with(runs.processes().with(run, delta.format().supportsRunHosts()));
         }
-        if (push.isPresent()
-                && (push.get() == Run.Kind.REFUSED || runs.problem().isPresent())) {
-            runs = runs.with(Run.ofPush(push.get(), timeNanos, 0, "", run.source()));
+        if (pushStatus.isPresent()
+                && (pushStatus.get() == Run.Kind.REFUSED || runs.lastPushFailure().isPresent())) {
+            runs = runs.with(Run.ofPush(pushStatus.get(), timeNanos, 0, "", run.source()));
         }
         delta.setRuns(group, runs);
     }
 
-    private boolean isAbout(FailureCondition condition, MetricFamily family) {
+    private boolean appliesTo(FailureCondition condition, MetricFamily family) {
         return family.name().equals(condition.metric())
-                || (delta.format().judgesSumsAndCounts() && condition.isAbout(family.metadata()));
+                || (delta.format().supportsSumCountConditions() && condition.appliesTo(family.metadata()));
     }
 
-    public void warned(GroupingKey key, List<Warning> warnings) {
+    public void recordWarnings(GroupingKey key, List<Warning> warnings) {
         if (!warnings.isEmpty()) {
             Group group = Objects.requireNonNull(delta.group(key));
-            delta.setRuns(group, runsOf(group).warned(warnings, timeNanos));
+            delta.setRuns(group, runsOf(group).withWarnings(warnings, timeNanos));
         }
     }
 
@@ -120,39 +120,39 @@ public final class RunRecorder {
      * Returns the run history with the current time added if the group is evaluated individually, or without run times
      * otherwise.
      */
-    public RunHistory counted(GroupingKey key, RunHistory runs) {
-        return delta.rules().document().isJudgedAlone(key, delta.matching())
-                ? runs.counting(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
-                : runs.withoutTimes();
+    public RunHistory updateRunTimes(GroupingKey key, RunHistory runs) {
+        return delta.rules().document().isEvaluatedPerGroup(key, delta.matcher())
+                ? runs.withPushTime(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
+                : runs.withoutPushTimes();
     }
 
     /**
      * Evaluates the failure conditions, counts the push, and returns the failure or recovery to record, if any. Only
      * the pushed values are evaluated, because a total would meet its condition forever.
      */
-    private Optional<Run> verdict(Command.Push push, GroupingKey key, RunHistory runs) {
-        Optional<Run> problem = runs.problem();
-        boolean isJudged = false;
-        List<FailureCondition> conditions = delta.rules().document().conditionsOf(key, delta.matching());
+    private Optional<Run> evaluateFailureConditions(Command.Push push, GroupingKey key, RunHistory runs) {
+        Optional<Run> problem = runs.lastPushFailure();
+        boolean isEvaluated = false;
+        List<FailureCondition> conditions = delta.rules().document().failureConditionsOf(key, delta.matcher());
         // A POST of other metrics leaves the value that has met a condition in place.
-        boolean keepsValue = false;
+        boolean keepsFailingValue = false;
         for (FailureCondition condition : conditions) {
-            delta.work().spendExcused(push.families().size() / 4, 0);
-            keepsValue |= problem.filter(run -> run.kind() == Run.Kind.CONDITION_MET
+            delta.workMeter().spendExempt(push.families().size() / 4, 0);
+            keepsFailingValue |= problem.filter(run -> run.kind() == Run.Kind.CONDITION_MET
                                     && run.detail().equals(condition.text()))
                             .isPresent()
-                    && push.families().stream().noneMatch(family -> isAbout(condition, family));
+                    && push.families().stream().noneMatch(family -> appliesTo(condition, family));
             for (MetricFamily family : push.families()) {
-                if (isAbout(condition, family)) {
-                    isJudged = delta.format().keepsLedgers();
-                    delta.work()
+                if (appliesTo(condition, family)) {
+                    isEvaluated = delta.format().supportsRunCounters();
+                    delta.workMeter()
                             .spend(
                                     EntryWorkMeter.Kind.RULES,
-                                    SERIES_STEPS * family.metricCount() + condition.stepsToMatch(family),
+                                    SERIES_STEPS * family.metricCount() + condition.workToMatch(family),
                                     0);
-                    Optional<FailureCondition.Match> match = condition.firstIn(family);
+                    Optional<FailureCondition.Match> match = condition.findFirstMatch(family);
                     if (match.isPresent()) {
-                        counter().pushed(key, runs, /* hasFailed= */ true);
+                        runCounter().recordPush(key, runs, /* hasFailed= */ true);
                         return Optional.of(Run.ofPush(
                                 Run.Kind.CONDITION_MET,
                                 timeNanos,
@@ -163,26 +163,26 @@ public final class RunRecorder {
                 }
             }
         }
-        boolean isOver = !keepsValue
+        boolean isFailureCleared = !keepsFailingValue
                 || push.scope() == Command.Scope.GROUP
                 || delta.aggregationOfTotals(key).isPresent();
-        if (isJudged && isOver) {
-            counter().pushed(key, runs, /* hasFailed= */ false);
+        if (isEvaluated && isFailureCleared) {
+            runCounter().recordPush(key, runs, /* hasFailed= */ false);
         }
         // Successful pushes after a failure show how often the job fails.
-        boolean isNews =
-                problem.isPresent() || (isJudged && runs.pushes().stream().anyMatch(Run::isFailure));
-        return isOver && isNews ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
+        boolean followsFailure =
+                problem.isPresent() || (isEvaluated && runs.pushes().stream().anyMatch(Run::isFailure));
+        return isFailureCleared && followsFailure ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
     }
 
-    public void refused(GroupingKey key, Run refusal, List<String> userNames) {
+    public void recordRefusal(GroupingKey key, Run refusal, List<String> userNames) {
         Group group = delta.group(key);
         if (group != null) {
-            history.forgetRefusal(key);
+            history.clearRefusal(key);
             delta.setRuns(group, runsOf(group).with(refusal));
         } else {
-            delta.work().spend(EVICTION_STEPS, 0);
-            history.refused(new RefusedGroups.Entry(key, refusal, Hash64.of(String.join("\n", userNames))));
+            delta.workMeter().spend(EVICTION_STEPS, 0);
+            history.recordRefusal(new RefusedGroups.Entry(key, refusal, Hash64.of(String.join("\n", userNames))));
         }
     }
 
@@ -191,6 +191,6 @@ public final class RunRecorder {
      * earlier runs.
      */
     private RunHistory runsOf(Group group) {
-        return delta.format().keepsAllGoneGroups() ? history.runsOf(group) : group.runs();
+        return delta.format().keepsAllGroupTombstones() ? history.runsOf(group) : group.runs();
     }
 }

@@ -30,7 +30,7 @@ public final class Totals {
     /** The work to decode one byte of labels. */
     private static final long DECODED_LABEL_BYTES = 4;
 
-    private static final String BOUND = "le";
+    private static final String BUCKET_LABEL = "le";
 
     private final GroupsDelta delta;
     private final EntryWorkMeter work;
@@ -38,7 +38,7 @@ public final class Totals {
 
     public Totals(GroupsDelta delta, long timeNanos) {
         this.delta = delta;
-        this.work = delta.work();
+        this.work = delta.workMeter();
         this.timeNanos = timeNanos;
     }
 
@@ -46,23 +46,23 @@ public final class Totals {
      * Returns the key of the group that holds the totals for pushes to the given key. A key with {@code instance=""}
      * and the same key without that label would produce the same series, so whichever group exists is used.
      */
-    public GroupingKey keyFor(GroupingKey pushed, Aggregation aggregation) {
+    public GroupingKey resolveTotalsKey(GroupingKey pushed, Aggregation aggregation) {
         GroupingKey key = aggregation.keyOfTotals(pushed);
-        if (key.has("instance") || delta.group(key) != null) {
+        if (key.hasLabel("instance") || delta.group(key) != null) {
             return key;
         }
-        GroupingKey twin = twinOf(key);
-        return delta.group(twin) == null ? key : twin;
+        GroupingKey keyWithInstance = withDefaultInstance(key);
+        return delta.group(keyWithInstance) == null ? key : keyWithInstance;
     }
 
     /**
      * Returns the key of the group that holds the totals under the current rules. Returns empty if pushes to the given
      * key are not aggregated, or the log format cannot drop labels.
      */
-    public Optional<GroupingKey> keyFor(GroupingKey pushed) {
-        return !delta.format().addsBySeries() || delta.tooLong(pushed).isPresent()
+    public Optional<GroupingKey> resolveTotalsKey(GroupingKey pushed) {
+        return !delta.format().aggregatesPerSeries() || delta.checkKeyLength(pushed).isPresent()
                 ? Optional.empty()
-                : delta.aggregationOfTotals(pushed).map(rule -> keyFor(pushed, rule));
+                : delta.aggregationOfTotals(pushed).map(rule -> resolveTotalsKey(pushed, rule));
     }
 
     /**
@@ -70,39 +70,39 @@ public final class Totals {
      * The duplicate search requires every series to carry its grouping labels. If a group exists under the resulting
      * key plus {@code instance=""}, that group is renamed.
      */
-    public GroupingKey fitKey(GroupingKey key, List<MetricFamily> families) {
-        if (!delta.format().fitsKeysToSeries()) {
+    public GroupingKey adjustKeyToSeries(GroupingKey key, List<MetricFamily> families) {
+        if (!delta.format().enforcesGroupingLabels()) {
             return key;
         }
-        GroupingKey fitting = key;
+        GroupingKey adjusted = key;
         for (Label label : key.labels()) {
-            if (mayBeLacking(label) && !families.stream().allMatch(family -> allHave(family, label))) {
-                fitting = fitting.without(label);
+            if (canBeMissingFromSeries(label) && !families.stream().allMatch(family -> allSeriesHaveLabel(family, label))) {
+                adjusted = adjusted.withoutLabel(label);
             }
         }
-        if (fitting.equals(key) || delta.group(fitting) != null) {
-            return fitting;
+        if (adjusted.equals(key) || delta.group(adjusted) != null) {
+            return adjusted;
         }
-        GroupingKey withoutInstance = fitting.without(GroupingKey.NO_INSTANCE);
-        Optional.ofNullable(delta.group(twinOf(withoutInstance))).ifPresent(delta::rename);
+        GroupingKey withoutInstance = adjusted.withoutLabel(GroupingKey.NO_INSTANCE);
+        Optional.ofNullable(delta.group(withDefaultInstance(withoutInstance))).ifPresent(delta::removeEmptyInstanceLabel);
         return withoutInstance;
     }
 
     /** Returns the key with {@code instance=""} added, unless it already has an instance label. */
-    public static GroupingKey twinOf(GroupingKey key) {
-        return GroupingKey.of(TimeFamilies.labels(key));
+    public static GroupingKey withDefaultInstance(GroupingKey key) {
+        return GroupingKey.of(TimeFamilies.seriesLabels(key));
     }
 
     /**
      * Returns whether a total's series can lack the grouping label. This applies to {@code instance=""}, and to
      * {@code le}, which format 7 converted to a bucket bound.
      */
-    public static boolean mayBeLacking(Label label) {
-        return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals(BOUND);
+    public static boolean canBeMissingFromSeries(Label label) {
+        return label.equals(GroupingKey.NO_INSTANCE) || label.name().equals(BUCKET_LABEL);
     }
 
-    private boolean allHave(MetricFamily family, Label label) {
-        work.spendExcused(EntryWorkMeter.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
+    private boolean allSeriesHaveLabel(MetricFamily family, Label label) {
+        work.spendExempt(EntryWorkMeter.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             if (!series.labels().contains(label)) {
                 return false;
@@ -112,18 +112,18 @@ public final class Totals {
     }
 
     /** Returns the key of the group that a push with this key changes. */
-    public GroupingKey targetOf(GroupingKey pushed) {
-        return keyFor(pushed).orElseGet(() -> delta.presentKey(pushed));
+    public GroupingKey resolveTargetKey(GroupingKey pushed) {
+        return resolveTotalsKey(pushed).orElseGet(() -> delta.resolveKey(pushed));
     }
 
-    public Increments incrementsOf(GroupingKey key, List<MetricFamily> pushed, Aggregation aggregation)
+    public Increments toIncrements(GroupingKey key, List<MetricFamily> pushed, Aggregation aggregation)
             throws NotAddableException {
         return Increments.of(
                 pushed,
                 aggregation,
-                !(delta.format().fitsKeysToSeries() && key.has(BOUND)),
-                name -> Optional.ofNullable(delta.names().byName().get(name)).map(FamilyIndexEntry::type),
-                this::spend);
+                !(delta.format().enforcesGroupingLabels() && key.hasLabel(BUCKET_LABEL)),
+                name -> Optional.ofNullable(delta.nameIndex().byName().get(name)).map(FamilyIndexEntry::type),
+                this::spendWork);
     }
 
     /** Returns the stored family with the increment added. The TTL of each changed series is renewed. */
@@ -131,57 +131,57 @@ public final class Totals {
             @Nullable GroupFamily stored, Increment increment, Increment.Origin origin, Consumer<Warning> warnings)
             throws NotAddableException {
         MetricFamily pushed = increment.family();
-        SeriesTree series = seriesOf(stored);
+        SeriesTree series = toSeriesTree(stored);
         MetricFamily before =
-                series.among(pushed, this::spend).family(stored == null ? pushed.metadata() : stored.metadata());
-        Optional<BucketMergePolicy> leniency = leniency()
+                series.intersect(pushed, this::spendWork).asFamily(stored == null ? pushed.metadata() : stored.metadata());
+        Optional<BucketMergePolicy> bucketPolicy = bucketMergePolicy()
                 .map(any -> new BucketMergePolicy(
                         origin != Increment.Origin.TOTALS,
                         kind -> warnings.accept(new Warning(kind, pushed.name())),
-                        this::spend));
-        MetricFamily after = increment.addTo(before.joined(), origin, timeNanos, leniency, this::spend);
+                        this::spendWork));
+        MetricFamily after = increment.addTo(before.mergeChunks(), origin, timeNanos, bucketPolicy, this::spendWork);
         boolean isPush = stored == null || origin != Increment.Origin.TOTALS;
         SeriesTree kept =
-                origin != Increment.Origin.TOTALS && increment.replacesAll(before) ? SeriesTree.EMPTY : series;
+                origin != Increment.Origin.TOTALS && increment.replacesAllSeries(before) ? SeriesTree.EMPTY : series;
         return compact(new GroupFamily(
                 after.metadata(),
-                kept.with(renewed(after), this::spend),
+                kept.with(toRenewedSeries(after), this::spendWork),
                 0,
                 isPush ? timeNanos : Objects.requireNonNull(stored).pushedAtNanos(),
                 stored == null || stored.tree() == null ? 0 : stored.renewedNanos()));
     }
 
-    public Optional<BucketMergePolicy> leniency() {
-        return Optional.of(new BucketMergePolicy(false, kind -> {}, this::spend))
-                .filter(any -> delta.format().mixesBuckets());
+    public Optional<BucketMergePolicy> bucketMergePolicy() {
+        return Optional.of(new BucketMergePolicy(false, kind -> {}, this::spendWork))
+                .filter(any -> delta.format().supportsBucketChanges());
     }
 
     /** Converts a family to a series tree in which each series' TTL starts now. */
-    public SeriesTree renewed(MetricFamily family) {
-        return SeriesTree.of(family, delta.renewal(), this::spend);
+    public SeriesTree toRenewedSeries(MetricFamily family) {
+        return SeriesTree.of(family, delta.renewalNanos(), this::spendWork);
     }
 
     /**
      * Returns a family's series as a tree. A family stored as an array is converted, at a cost bounded by the push size
      * limit.
      */
-    public SeriesTree seriesOf(@Nullable GroupFamily family) {
+    public SeriesTree toSeriesTree(@Nullable GroupFamily family) {
         if (family == null) {
             return SeriesTree.EMPTY;
         }
         SeriesTree tree = family.tree();
-        long reading = delta.renewal() == 0 ? 0 : delta.rules().clock().readingOf(family);
+        long renewedNanos = delta.renewalNanos() == 0 ? 0 : delta.rules().clock().renewalTimeOf(family);
         return tree != null
                 ? tree
                 : SeriesTree.of(
-                        family.family(), reading, steps -> work.spendExcused(EntryWorkMeter.Kind.TOTALS, steps, 0));
+                        family.family(), renewedNanos, steps -> work.spendExempt(EntryWorkMeter.Kind.TOTALS, steps, 0));
     }
 
     public GroupFamily compact(GroupFamily family) {
         return family.compact(delta.rules().document().expiresSeries());
     }
 
-    public void spend(long steps) {
+    public void spendWork(long steps) {
         work.spend(EntryWorkMeter.Kind.TOTALS, steps, 0);
     }
 }

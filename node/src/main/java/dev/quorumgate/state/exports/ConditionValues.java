@@ -13,19 +13,19 @@ record ConditionValues(StreamValues bySeries) {
     /**
      * The value of one series.
      *
-     * @param grows true if the value is a count, which later exports can only increase
+     * @param isMonotonic true if the value is a count, which later exports can only increase
      */
-    record Value(double value, boolean grows) {
-        private static Value decode(byte[] encoded) {
+    record SeriesValue(double value, boolean isMonotonic) {
+        private static SeriesValue decode(byte[] encoded) {
             ByteBuffer in = ByteBuffer.wrap(encoded);
-            return new Value(in.getDouble(), in.get() != 0);
+            return new SeriesValue(in.getDouble(), in.get() != 0);
         }
 
         /** Encodes the value with a canonical NaN, so that all CPUs produce the same bytes. */
         private byte[] encode() {
             return ByteBuffer.allocate(Double.BYTES + 1)
                     .putLong(Double.doubleToLongBits(value))
-                    .put((byte) (grows ? 1 : 0))
+                    .put((byte) (isMonotonic ? 1 : 0))
                     .array();
         }
     }
@@ -35,26 +35,26 @@ record ConditionValues(StreamValues bySeries) {
     }
 
     byte[] encode() {
-        return bySeries.packed();
+        return bySeries.packedBytes();
     }
 
     int size() {
         return bySeries.size();
     }
 
-    Value at(int position) {
-        return Value.decode(bySeries.value(position));
+    SeriesValue valueAt(int position) {
+        return SeriesValue.decode(bySeries.valueAt(position));
     }
 
     /** Returns the value of a series, or 0 if the run has not sent that series. */
-    double of(long series) {
-        byte[] encoded = bySeries.get(series);
-        return encoded == null ? 0 : Value.decode(encoded).value();
+    double valueOrZero(long seriesId) {
+        byte[] encoded = bySeries.get(seriesId);
+        return encoded == null ? 0 : SeriesValue.decode(encoded).value();
     }
 
-    ConditionValues with(Map<Long, Value> changed) {
+    ConditionValues with(Map<Long, SeriesValue> changed) {
         SortedMap<Long, byte[]> encoded = new TreeMap<>();
-        changed.forEach((series, value) -> encoded.put(series, value.encode()));
+        changed.forEach((seriesId, value) -> encoded.put(seriesId, value.encode()));
         return new ConditionValues(bySeries.with(encoded));
     }
 }

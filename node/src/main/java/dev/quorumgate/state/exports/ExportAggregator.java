@@ -21,7 +21,7 @@ interface ExportAggregator {
      * @param refused the points rejected because of a limit or a conflict with stored data
      * @param lost the rejected points, plus those skipped because their sender may have been evicted
      */
-    RefusedPoints failing(RefusedPoints refused, RefusedPoints lost);
+    RefusedPoints selectPointsThatFailJob(RefusedPoints refused, RefusedPoints lost);
 
     /** Records the export's run. Called only if some data points were stored. */
     void finish(boolean hasFailed);

@@ -38,9 +38,9 @@ public final class ExportExecutor {
      * The number of work units after which a metric's points are no longer bisected to isolate an invalid point. Part
      * of the log format.
      */
-    private static final long SEARCH_STEPS_MAX = EntryWorkMeter.COMMAND_STEPS / 2;
+    private static final long SEARCH_STEPS_MAX = EntryWorkMeter.COMMAND_UNITS / 2;
 
-    private static final String FORGOTTEN =
+    private static final String EVICTED_SENDER_MESSAGE =
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
@@ -54,7 +54,7 @@ public final class ExportExecutor {
     private final List<MetricFamily> families;
     private final GroupingKey key;
 
-    private final ExportAggregator adder;
+    private final ExportAggregator aggregator;
 
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
@@ -66,68 +66,68 @@ public final class ExportExecutor {
         this.delta = entry.groups();
         this.totals = entry.totals();
         this.senders =
-                new SendersDelta(entry.history(), entry.work(), export.key().job(), entry.timeNanos());
+                new SendersDelta(entry.history(), entry.workMeter(), export.key().job(), entry.timeNanos());
         this.export = export;
         this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
         this.families = export.families();
-        GroupingKey ofTotals = totals.keyFor(export.key(), aggregation);
-        this.key = aggregation.droppedLabels().contains("instance") ? ofTotals : totals.fitKey(ofTotals, families);
-        this.adder = entry.format().knowsProcesses() && export.process().isPresent()
+        GroupingKey totalsKey = totals.resolveTotalsKey(export.key(), aggregation);
+        this.key = aggregation.droppedLabels().contains("instance") ? totalsKey : totals.adjustKeyToSeries(totalsKey, families);
+        this.aggregator = entry.format().supportsProcessTracking() && export.process().isPresent()
                 ? new ProcessExport(entry, caller, export, senders, key, aggregation)
                 : new Format7Export(entry, export, senders, key, aggregation);
     }
 
     public static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
         GroupsDelta delta = entry.groups();
-        Optional<String> tooLong = delta.tooLong(export.key());
-        if (tooLong.isPresent()) {
-            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        Optional<String> keyLengthError = delta.checkKeyLength(export.key());
+        if (keyLengthError.isPresent()) {
+            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, keyLengthError.get(), 0);
         }
         if (export.id() != 0 && entry.history().senders().byId().get(export.id()) != null) {
             return Outcome.ACCEPTED;
         }
         if (!delta.rules()
                 .document()
-                .resourceLabelsOf(export.key().job(), delta.matching())
+                .resourceLabelsOf(export.key().job(), delta.matcher())
                 .equals(export.resourceLabels())) {
-            return new Outcome.Outdated();
+            return new Outcome.RulesOutdated();
         }
         return new ExportExecutor(entry, caller, export).apply();
     }
 
     private Outcome apply() {
-        families.forEach(family -> entry.work().allowFor(family, true));
+        families.forEach(family -> entry.workMeter().raiseLimitFor(family, true));
         List<Command.Points> metrics = new ArrayList<>(export.metrics());
-        if (entry.format().sortsExports()) {
+        if (entry.format().sortsExportedMetrics()) {
             // All slices share one sequence number, so of two clashing names, the one that sorts first is exposed.
             metrics.sort(Comparator.comparing(metric -> metric.family().name(), CodePointOrder.INSTANCE));
         }
-        store(metrics.stream().map(ExportSlice::of).toList());
+        storeOrSplit(metrics.stream().map(ExportSlice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
-        RefusedPoints lost = refused.plus(senders.forgotten(), FORGOTTEN);
-        RefusedPoints all = adder.failing(refused, lost);
-        if (!all.isEmpty() && delta.group(key) != null) {
-            delta.fail(key, new Group.Failure(entry.timeNanos(), all.text(), export.source()), caller.sequence());
+        RefusedPoints lost = refused.plus(senders.skippedPointCount(), EVICTED_SENDER_MESSAGE);
+        RefusedPoints failedPoints = aggregator.selectPointsThatFailJob(refused, lost);
+        if (!failedPoints.isEmpty() && delta.group(key) != null) {
+            delta.recordFailure(key, new Group.Failure(entry.timeNanos(), failedPoints.formatMessage(), export.source()), caller.sequence());
         }
         if (hasStored) {
-            adder.finish(!all.isEmpty());
+            aggregator.finish(!failedPoints.isEmpty());
         }
-        List<Warning> warnings = adder.warnings();
+        List<Warning> warnings = aggregator.warnings();
         return lost.isEmpty() && warnings.isEmpty()
                 ? Outcome.ACCEPTED
-                : new Outcome.Exported(lost, cause, senders.forgotten(), warnings);
+                : new Outcome.Exported(lost, cause, senders.skippedPointCount(), warnings);
     }
 
-    private void store(List<ExportSlice> slices) {
-        Refusal refusal = attempt(slices);
-        senders.endAttempt(refusal == null);
+    private void storeOrSplit(List<ExportSlice> slices) {
+        Refusal refusal = tryStore(slices);
+        senders.commitOrDiscard(refusal == null);
         if (refusal == null) {
             hasStored = true;
         } else if (slices.size() > 1) {
-            store(slices.subList(0, slices.size() / 2));
-            store(slices.subList(slices.size() / 2, slices.size()));
+            storeOrSplit(slices.subList(0, slices.size() / 2));
+            storeOrSplit(slices.subList(slices.size() / 2, slices.size()));
         } else {
-            storeInParts(slices.get(0), refusal);
+            splitAndRetry(slices.get(0), refusal);
         }
     }
 
@@ -135,52 +135,52 @@ public final class ExportExecutor {
      * Splits a rejected slice and retries each half, so that a limit does not block existing series, and one invalid
      * series does not block the rest of its metric.
      */
-    private void storeInParts(ExportSlice slice, Refusal refusal) {
-        List<Integer> all = slice.positions();
-        List<List<Integer>> parts = List.of();
+    private void splitAndRetry(ExportSlice slice, Refusal refusal) {
+        List<Integer> positions = slice.positions();
+        List<List<Integer>> partitions = List.of();
         if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
-            parts = existingAndNew(slice);
-        } else if (all.size() > 1 && !entry.work().hasUsed(SEARCH_STEPS_MAX)) {
-            parts = List.of(all.subList(0, all.size() / 2), all.subList(all.size() / 2, all.size()));
+            partitions = splitExistingFromNewSeries(slice);
+        } else if (positions.size() > 1 && !entry.workMeter().hasUsedUnits(SEARCH_STEPS_MAX)) {
+            partitions = List.of(positions.subList(0, positions.size() / 2), positions.subList(positions.size() / 2, positions.size()));
         }
-        if (parts.isEmpty() || parts.contains(List.of())) {
+        if (partitions.isEmpty() || partitions.contains(List.of())) {
             cause = refused.isEmpty() ? refusal.cause() : cause;
-            refused = refused.plus(all.size(), refusal.reason());
+            refused = refused.plus(positions.size(), refusal.reason());
         } else {
-            parts.forEach(part -> store(List.of(new ExportSlice(slice.metric(), slice.starts(), part))));
+            partitions.forEach(partition -> storeOrSplit(List.of(new ExportSlice(slice.metric(), slice.offsets(), partition))));
         }
     }
 
-    private List<List<Integer>> existingAndNew(ExportSlice slice) {
-        MetricFamily family = slice.family();
-        SeriesTree stored = totals.seriesOf(delta.family(key, family.name()));
-        totals.spend(SeriesTree.stepsToSearch(family.metricCount(), family.byteCount()));
-        List<List<Integer>> parts = List.of(new ArrayList<>(), new ArrayList<>());
+    private List<List<Integer>> splitExistingFromNewSeries(ExportSlice slice) {
+        MetricFamily family = slice.toFamily();
+        SeriesTree stored = totals.toSeriesTree(delta.family(key, family.name()));
+        totals.spendWork(SeriesTree.workToSearch(family.metricCount(), family.byteCount()));
+        List<List<Integer>> partitions = List.of(new ArrayList<>(), new ArrayList<>());
         MetricCursor point = family.cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            MetricFamily alone = new MetricFamily.Builder().addLabels(point).build(family.metadata());
+            MetricFamily singleSeries = new MetricFamily.Builder().addLabels(point).build(family.metadata());
             MetricCursor total =
-                    slice.increment(alone, aggregation, totals::spend).family().cursor();
-            parts.get(total.nextMetric() && stored.has(total) ? 0 : 1)
+                    slice.toIncrement(singleSeries, aggregation, totals::spendWork).family().cursor();
+            partitions.get(total.nextMetric() && stored.contains(total) ? 0 : 1)
                     .add(slice.positions().get(i));
         }
-        return parts;
+        return partitions;
     }
 
     /**
      * Stores all slices atomically, and returns null or the reason for rejecting them. Two metrics in an export can
      * have the same name.
      */
-    private @Nullable Refusal attempt(List<ExportSlice> slices) {
+    private @Nullable Refusal tryStore(List<ExportSlice> slices) {
         SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
         try {
             for (ExportSlice slice : slices) {
                 String name = slice.metric().family().name();
                 GroupFamily before = written.containsKey(name) ? written.get(name) : delta.family(key, name);
-                written.put(name, adder.add(before, slice));
+                written.put(name, aggregator.add(before, slice));
             }
         } catch (NotAddableException e) {
-            return Refusal.because(e);
+            return Refusal.from(e);
         }
         Command.Push push = export.asPush(
                 key, written.values().stream().map(GroupFamily::family).toList());

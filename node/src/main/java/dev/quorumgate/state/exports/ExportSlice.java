@@ -16,46 +16,46 @@ import java.util.stream.IntStream;
 /**
  * A subset of the data points of one metric in an OTLP export.
  *
- * @param starts the byte offset of each of the metric's points
+ * @param offsets the byte offset of each of the metric's points
  * @param positions the indexes of the selected points, in ascending order
  */
-record ExportSlice(Command.Points metric, List<Integer> starts, List<Integer> positions) {
+record ExportSlice(Command.Points metric, List<Integer> offsets, List<Integer> positions) {
     static ExportSlice of(Command.Points metric) {
-        List<Integer> starts = new ArrayList<>();
+        List<Integer> offsets = new ArrayList<>();
         for (MetricCursor point = metric.family().cursor(); point.nextMetric(); ) {
-            starts.add(point.metricStart());
+            offsets.add(point.metricStart());
         }
         return new ExportSlice(
-                metric, starts, IntStream.range(0, starts.size()).boxed().toList());
+                metric, offsets, IntStream.range(0, offsets.size()).boxed().toList());
     }
 
-    KeyedPoints placed() {
+    KeyedPoints toKeyedPoints() {
         return new KeyedPoints(
-                family(), positions.stream().map(metric.places()::get).toList());
+                toFamily(), positions.stream().map(metric.pointKeys()::get).toList());
     }
 
     /** Returns the selected data points as a family, with their values as sent. */
-    MetricFamily family() {
-        if (positions.size() == starts.size()) {
+    MetricFamily toFamily() {
+        if (positions.size() == offsets.size()) {
             return metric.family();
         }
-        MetricFamily.Builder some = new MetricFamily.Builder();
+        MetricFamily.Builder selected = new MetricFamily.Builder();
         MetricCursor point = metric.family().cursor();
         for (int position : positions) {
-            point.moveTo(starts.get(position));
-            some.add(point);
+            point.moveTo(offsets.get(position));
+            selected.add(point);
         }
-        return some.build(metric.family().metadata());
+        return selected.build(metric.family().metadata());
     }
 
     /**
      * Converts the values to an increment with the labels of their totals. The gauge mode follows format 7, in which no
      * rule can sum a last-value metric.
      */
-    Increment increment(MetricFamily values, Aggregation aggregation, LongConsumer work) {
-        GaugeMode byRule = Increments.modeOf(values, aggregation, work);
+    Increment toIncrement(MetricFamily values, Aggregation aggregation, LongConsumer work) {
+        GaugeMode ruleMode = Increments.gaugeModeOf(values, aggregation, work);
         GaugeMode mode =
-                metric.temporality() == Temporality.DELTA ? GaugeMode.SUM : byRule.isSum() ? GaugeMode.LAST : byRule;
-        return Increments.relabelled(new Increment(values, mode, false), aggregation, work);
+                metric.temporality() == Temporality.DELTA ? GaugeMode.SUM : ruleMode.isSum() ? GaugeMode.LAST : ruleMode;
+        return Increments.relabelForTotals(new Increment(values, mode, false), aggregation, work);
     }
 }

@@ -16,30 +16,30 @@ public record ExportedGauges(Senders senders) {
      * Returns the mode for merging a restored gauge value into the current value. Totals of deltas are added, whereas a
      * sum of last values is already complete.
      */
-    public GaugeMode modeOf(GroupingKey key, MetricFamily present, GaugeMode byRule) {
-        if (isAdded(key, present.name())) {
+    public GaugeMode resolveMergeMode(GroupingKey key, MetricFamily current, GaugeMode ruleMode) {
+        if (isTotalOfDeltas(key, current.name())) {
             return GaugeMode.SUM;
         }
-        MetricCursor first = present.cursor();
-        boolean isSumOfLevels = byRule.isSum()
+        MetricCursor first = current.cursor();
+        boolean isGaugeSum = ruleMode.isSum()
                 && first.nextMetric()
-                && ProcessTables.partsIn(senders, present.name(), first.labels())
+                && ProcessTables.findContributions(senders, current.name(), first.labels())
                         .isPresent();
-        return isSumOfLevels ? GaugeMode.LAST : byRule;
+        return isGaugeSum ? GaugeMode.LAST : ruleMode;
     }
 
     /** Returns whether the last export of a gauge added deltas to it. */
-    public boolean isAdded(GroupingKey key, String name) {
-        return ProcessTables.gaugeWriteIn(senders, key, name).equals(Optional.of(GaugeWrite.ADDED));
+    public boolean isTotalOfDeltas(GroupingKey key, String name) {
+        return ProcessTables.findGaugeWrite(senders, key, name).equals(Optional.of(GaugeWrite.ADDED));
     }
 
     /**
      * Returns whether the cursor's series is a gauge sum with a stale contribution, whose process may have stopped
      * exporting.
      */
-    public boolean needsRecount(String name, MetricCursor series, long nowNanos) {
-        return ProcessTables.partsIn(senders, name, series.labels())
-                .filter(parts -> GaugeSums.recent(parts, nowNanos).count() < parts.size())
+    public boolean hasStaleContribution(String name, MetricCursor series, long nowNanos) {
+        return ProcessTables.findContributions(senders, name, series.labels())
+                .filter(contributions -> GaugeSums.filterRecent(contributions, nowNanos).count() < contributions.size())
                 .isPresent();
     }
 }

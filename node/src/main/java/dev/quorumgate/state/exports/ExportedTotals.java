@@ -26,44 +26,44 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
      * Adds values whose name may be used by both a summary and a histogram. The values are converted to the stored
      * type, unless they have buckets and only this group stores the summary, which then becomes a histogram.
      */
-    GroupFamily addUnderSharedName(
+    GroupFamily addWithTypeConversion(
             @Nullable GroupFamily stored, MetricFamily values, GaugeMode mode, Increment.Origin origin)
             throws NotAddableException {
-        FamilyIndexEntry shared = entry.groups().names().byName().get(values.name());
-        MetricType other = Distributions.otherType(values.type());
-        boolean isOther = stored != null ? stored.metadata().type() == other : shared != null && shared.type() == other;
-        if (!values.type().hasSumAndCount() || !isOther) {
+        FamilyIndexEntry indexEntry = entry.groups().nameIndex().byName().get(values.name());
+        MetricType otherType = Distributions.convertedType(values.type());
+        boolean hasOtherType = stored != null ? stored.metadata().type() == otherType : indexEntry != null && indexEntry.type() == otherType;
+        if (!values.type().hasSumAndCount() || !hasOtherType) {
             return add(stored, values, mode, origin);
         }
         if (Distributions.hasBuckets(values)) {
-            if (stored != null && (shared == null || shared.holdersOf(other).size() <= 1)) {
-                entry.work().spendExcused(EntryWorkMeter.Kind.TOTALS, stored.byteCount() / 8, 0);
-                MetricFamily histogram = Distributions.asTheOther(stored.family());
+            if (stored != null && (indexEntry == null || indexEntry.groupsWithType(otherType).size() <= 1)) {
+                entry.workMeter().spendExempt(EntryWorkMeter.Kind.TOTALS, stored.byteCount() / 8, 0);
+                MetricFamily histogram = Distributions.convertType(stored.family());
                 return add(
                         new GroupFamily(
-                                histogram, 0, entry.timeNanos(), entry.groups().renewal()),
+                                histogram, 0, entry.timeNanos(), entry.groups().renewalNanos()),
                         values,
                         mode,
                         origin);
             }
             warnings.accept(new Warning(Warning.Kind.NO_BUCKETS, values.name()));
         }
-        return add(stored, Distributions.asTheOther(values), mode, origin);
+        return add(stored, Distributions.convertType(values), mode, origin);
     }
 
     GroupFamily add(@Nullable GroupFamily stored, MetricFamily values, GaugeMode mode, Increment.Origin origin)
             throws NotAddableException {
-        return entry.totals().add(stored, increment(values, mode), origin, warnings);
+        return entry.totals().add(stored, toIncrement(values, mode), origin, warnings);
     }
 
     /** Returns the stored series to which the given data points belong. */
-    SeriesTree storedAmong(@Nullable GroupFamily stored, MetricFamily sent) {
+    SeriesTree findStoredSeries(@Nullable GroupFamily stored, MetricFamily sent) {
         return entry.totals()
-                .seriesOf(stored)
-                .among(increment(sent, GaugeMode.LAST).family(), entry.totals()::spend);
+                .toSeriesTree(stored)
+                .intersect(toIncrement(sent, GaugeMode.LAST).family(), entry.totals()::spendWork);
     }
 
-    private Increment increment(MetricFamily family, GaugeMode mode) {
-        return Increments.relabelled(new Increment(family, mode, false), aggregation, entry.totals()::spend);
+    private Increment toIncrement(MetricFamily family, GaugeMode mode) {
+        return Increments.relabelForTotals(new Increment(family, mode, false), aggregation, entry.totals()::spendWork);
     }
 }

@@ -51,14 +51,14 @@ final class Format7Export implements ExportAggregator {
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
         return totals.add(
                 stored,
-                slice.increment(deltas(slice), aggregation, totals::spend),
+                slice.toIncrement(toDeltas(slice), aggregation, totals::spendWork),
                 Increment.Origin.EXPORT,
                 warning -> {});
     }
 
-    private MetricFamily deltas(ExportSlice slice) throws NotAddableException {
-        totals.spend(slice.positions().size());
-        MetricFamily family = slice.family();
+    private MetricFamily toDeltas(ExportSlice slice) throws NotAddableException {
+        totals.spendWork(slice.positions().size());
+        MetricFamily family = slice.toFamily();
         if (slice.metric().temporality() != Temporality.CUMULATIVE) {
             return family;
         }
@@ -68,42 +68,42 @@ final class Format7Export implements ExportAggregator {
             try {
                 deltas.add(
                         point,
-                        delta(slice.metric().streams().get(slice.positions().get(i)), point.value()));
+                        computeDelta(slice.metric().streams().get(slice.positions().get(i)), point.value()));
             } catch (NotAddableException e) {
-                throw e.about(family.name() + Label.format(point.labels()));
+                throw e.withMetricName(family.name() + Label.format(point.labels()));
             }
         }
         return deltas.build(family.metadata());
     }
 
     /** Returns the amount that a cumulative value adds to its total, which is zero for a retried or delayed point. */
-    private byte[] delta(StreamIds stream, byte[] fields) throws NotAddableException {
-        Metric earlier = senders.latest(stream, fields.length);
-        Metric value = CumulativeToDelta.decode(fields);
-        if (earlier == null ? senders.isLost(stream, value, 0) : !CumulativeToDelta.isAhead(value, earlier)) {
-            return CumulativeToDelta.between(value, value).toByteArray();
+    private byte[] computeDelta(StreamIds stream, byte[] fields) throws NotAddableException {
+        Metric previous = senders.readLastValue(stream, fields.length);
+        Metric value = CumulativeToDelta.decodeValue(fields);
+        if (previous == null ? senders.baselineIfEvicted(stream, value, 0) : !CumulativeToDelta.hasHigherCount(value, previous)) {
+            return CumulativeToDelta.computeDelta(value, value).toByteArray();
         }
-        senders.remember(stream, value);
-        return earlier == null
+        senders.putLastValue(stream, value);
+        return previous == null
                 ? fields
-                : CumulativeToDelta.between(earlier, value).toByteArray();
+                : CumulativeToDelta.computeDelta(previous, value).toByteArray();
     }
 
     /** Returns all dropped points: in format 7, invalid points and points from evicted senders also fail the job. */
     @Override
-    public RefusedPoints failing(RefusedPoints refused, RefusedPoints lost) {
+    public RefusedPoints selectPointsThatFailJob(RefusedPoints refused, RefusedPoints lost) {
         return export.refused().plus(lost);
     }
 
     @Override
     public void finish(boolean hasFailed) {
-        senders.store(export.id(), export.senderBytesMax());
+        senders.flush(export.id(), export.senderBytesMax());
         Group group = Objects.requireNonNull(entry.groups().group(key));
         entry.groups().markExported(group);
         if (hasFailed) {
             recordRefusal();
-        } else if (!export.isContinuation() || group.runs().problem().isEmpty()) {
-            entry.runs().pushed(export.asPush(key, export.families()), key);
+        } else if (!export.isContinuation() || group.runs().lastPushFailure().isEmpty()) {
+            entry.runRecorder().recordPush(export.asPush(key, export.families()), key);
         }
     }
 
@@ -112,11 +112,11 @@ final class Format7Export implements ExportAggregator {
      * failure holds it.
      */
     private void recordRefusal() {
-        entry.history().ran(key);
-        entry.history().forgetRefusal(key);
+        entry.history().recordRun(key);
+        entry.history().clearRefusal(key);
         Group group = Objects.requireNonNull(entry.groups().group(key));
         Run refusal = Run.ofPush(Run.Kind.REFUSED, entry.timeNanos(), 0, "", export.source());
-        entry.groups().setRuns(group, entry.runs().counted(key, group.runs()).with(refusal));
+        entry.groups().setRuns(group, entry.runRecorder().updateRunTimes(key, group.runs()).with(refusal));
     }
 
     @Override

@@ -12,32 +12,32 @@ import org.jspecify.annotations.Nullable;
  * @param run the {@link GaugeRun.Owner#run} whose exports renew the contribution, or 0 if only resending the series
  *     renews it
  */
-record GaugeContribution(long id, long timeNanos, double level, long run) {
+record GaugeContribution(long id, long timeNanos, double value, long run) {
     static final int BYTES = 2 * Long.BYTES + Double.BYTES;
 
     static List<GaugeContribution> decode(byte @Nullable [] encoded, byte @Nullable [] runs) {
-        List<GaugeContribution> parts = new ArrayList<>();
+        List<GaugeContribution> contributions = new ArrayList<>();
         ByteBuffer in = ByteBuffer.wrap(encoded == null ? new byte[0] : encoded);
         while (in.hasRemaining()) {
-            long run = runs == null ? 0 : ByteBuffer.wrap(runs).getLong(Long.BYTES * parts.size());
-            parts.add(new GaugeContribution(in.getLong(), in.getLong(), in.getDouble(), run));
+            long run = runs == null ? 0 : ByteBuffer.wrap(runs).getLong(Long.BYTES * contributions.size());
+            contributions.add(new GaugeContribution(in.getLong(), in.getLong(), in.getDouble(), run));
         }
-        return parts;
+        return contributions;
     }
 
-    static byte[] encode(List<GaugeContribution> parts) {
-        ByteBuffer out = ByteBuffer.allocate(BYTES * parts.size());
-        parts.forEach(part -> out.putLong(part.id).putLong(part.timeNanos).putDouble(part.level));
+    static byte[] encode(List<GaugeContribution> contributions) {
+        ByteBuffer out = ByteBuffer.allocate(BYTES * contributions.size());
+        contributions.forEach(contribution -> out.putLong(contribution.id).putLong(contribution.timeNanos).putDouble(contribution.value));
         return out.array();
     }
 
-    static byte[] encodeRuns(List<GaugeContribution> parts) {
-        ByteBuffer out = ByteBuffer.allocate(Long.BYTES * parts.size());
-        parts.forEach(part -> out.putLong(part.run));
+    static byte[] encodeRunIds(List<GaugeContribution> contributions) {
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES * contributions.size());
+        contributions.forEach(contribution -> out.putLong(contribution.run));
         return out.array();
     }
 
-    GaugeContribution at(long otherNanos) {
-        return new GaugeContribution(id, otherNanos, level, run);
+    GaugeContribution withTime(long newTimeNanos) {
+        return new GaugeContribution(id, newTimeNanos, value, run);
     }
 }

@@ -13,69 +13,69 @@ import java.time.Duration;
  * @param previousNanos the timestamp of the export that arrived last, which need not be the newest
  * @param owner the process to which the last export's gauges were attributed
  * @param isCumulative true if the run has sent a cumulative point
- * @param hasTimes true if the owner was identified by its timestamps
+ * @param isIdentifiedByTime true if the owner was identified by its timestamps
  */
 record GaugeRun(
-        long startNanos, long lastNanos, long previousNanos, Owner owner, boolean isCumulative, boolean hasTimes) {
-    private static final long SILENCE_NANOS = Duration.ofSeconds(150).toNanos();
+        long startNanos, long lastNanos, long previousNanos, Owner owner, boolean isCumulative, boolean isIdentifiedByTime) {
+    private static final long INACTIVITY_NANOS = Duration.ofSeconds(150).toNanos();
 
     /**
      * The inactivity that ends a run with a process ID. The same host and process ID rarely recur, except in
      * containers.
      */
-    private static final long SILENCE_NANOS_WITH_PID = Duration.ofMinutes(30).toNanos();
+    private static final long INACTIVITY_NANOS_WITH_PID = Duration.ofMinutes(30).toNanos();
 
     private static final long MILLISECOND = 1_000_000;
 
     /** The process and run to which gauge values are attributed. See {@link KnownProcess} for the two IDs. */
     record Owner(long id, long run) {
         static Owner of(ProcessMatch match) {
-            return new Owner(match.process().id(), match.process().run());
+            return new Owner(match.process().id(), match.process().runSequence());
         }
     }
 
-    static GaugeRun begunBy(ProcessMatch match) {
-        ExportingProcess sent = match.sent();
-        boolean hasAge = sent.timeNanos() - sent.startNanos() <= ProcessSearch.FIRST_EXPORT_NANOS_MAX;
+    static GaugeRun fromFirstExport(ProcessMatch match) {
+        ExportingProcess exporter = match.exporter();
+        boolean isStartPlausible = exporter.timeNanos() - exporter.startNanos() <= ProcessSearch.FIRST_EXPORT_NANOS_MAX;
         return new GaugeRun(
-                hasAge ? sent.startNanos() : sent.timeNanos(),
-                sent.timeNanos(),
-                sent.timeNanos(),
+                isStartPlausible ? exporter.startNanos() : exporter.timeNanos(),
+                exporter.timeNanos(),
+                exporter.timeNanos(),
                 Owner.of(match),
-                sent.has(Trait.CUMULATIVE),
-                sent.keys().byTime() != 0);
+                exporter.has(Trait.CUMULATIVE),
+                exporter.keys().byTime() != 0);
     }
 
     /** Returns this run updated with another export from its resource, or a new run if the export starts one. */
-    GaugeRun after(ProcessMatch match, boolean hasLevels) {
-        ExportingProcess sent = match.sent();
-        if (match.beginsRun() && endsBefore(sent)) {
-            return begunBy(match);
+    GaugeRun withExport(ProcessMatch match, boolean hasGauges) {
+        ExportingProcess exporter = match.exporter();
+        if (match.startsRun() && endsBefore(exporter)) {
+            return fromFirstExport(match);
         }
-        if (sent.keys().byTime() == 0 && !match.isLatest()) {
+        if (exporter.keys().byTime() == 0 && !match.isLatestExport()) {
             return this; // a retry must not separate another export's chunks
         }
         // The start times of other metrics must not make a named sender contribute twice to its gauge sums.
-        boolean keepsOwner = hasSameOwner(match) || (sent.name() != 0 && !hasLevels);
+        boolean keepsOwner = hasSameOwner(match) || (exporter.nameHash() != 0 && !hasGauges);
         return new GaugeRun(
                 startNanos,
-                Math.max(lastNanos, sent.timeNanos()),
-                sent.timeNanos(),
+                Math.max(lastNanos, exporter.timeNanos()),
+                exporter.timeNanos(),
                 keepsOwner ? owner : Owner.of(match),
-                isCumulative || sent.has(Trait.CUMULATIVE),
-                keepsOwner ? hasTimes : sent.keys().byTime() != 0);
+                isCumulative || exporter.has(Trait.CUMULATIVE),
+                keepsOwner ? isIdentifiedByTime : exporter.keys().byTime() != 0);
     }
 
-    private boolean endsBefore(ExportingProcess sent) {
-        long pause = sent.startNanos() - lastNanos;
-        if (isCumulative && sent.has(Trait.CUMULATIVE)) {
+    private boolean endsBefore(ExportingProcess exporter) {
+        long gapNanos = exporter.startNanos() - lastNanos;
+        if (isCumulative && exporter.has(Trait.CUMULATIVE)) {
             // A process resends its cumulative points, so within a run, only a chunk that overtook the rest of its
             // export can have a new start time.
-            return pause > (sent.has(Trait.UNIQUE) && sent.has(Trait.CERTAIN) ? SILENCE_NANOS : 0);
+            return gapNanos > (exporter.has(Trait.UNIQUE) && exporter.has(Trait.CERTAIN) ? INACTIVITY_NANOS : 0);
         }
-        return sent.has(Trait.UNIQUE)
-                ? pause > SILENCE_NANOS_WITH_PID && !sent.has(Trait.CERTAIN)
-                : pause > SILENCE_NANOS;
+        return exporter.has(Trait.UNIQUE)
+                ? gapNanos > INACTIVITY_NANOS_WITH_PID && !exporter.has(Trait.CERTAIN)
+                : gapNanos > INACTIVITY_NANOS;
     }
 
     /**
@@ -83,10 +83,10 @@ record GaugeRun(
      * each needs its own contribution to a gauge sum.
      */
     private boolean hasSameOwner(ProcessMatch match) {
-        ExportingProcess sent = match.sent();
-        boolean lacksTimes = sent.keys().byTime() == 0;
-        boolean isSameExport = sent.timeNanos() == previousNanos && (lacksTimes || previousNanos % MILLISECOND != 0);
-        return sent.has(Trait.UNIQUE) || (sent.name() != 0 && (lacksTimes || !hasTimes)) || (hasTimes && isSameExport);
+        ExportingProcess exporter = match.exporter();
+        boolean lacksTimeKey = exporter.keys().byTime() == 0;
+        boolean isSameExport = exporter.timeNanos() == previousNanos && (lacksTimeKey || previousNanos % MILLISECOND != 0);
+        return exporter.has(Trait.UNIQUE) || (exporter.nameHash() != 0 && (lacksTimeKey || !isIdentifiedByTime)) || (isIdentifiedByTime && isSameExport);
     }
 
     static GaugeRun decode(byte[] encoded) {
@@ -108,7 +108,7 @@ record GaugeRun(
                 .putLong(owner.id)
                 .putLong(owner.run)
                 .put((byte) (isCumulative ? 1 : 0))
-                .put((byte) (hasTimes ? 1 : 0))
+                .put((byte) (isIdentifiedByTime ? 1 : 0))
                 .array();
     }
 }

@@ -19,33 +19,33 @@ import java.util.TreeMap;
  */
 public record GaugeSumRecount(EntryContext entry, GroupingKey key) {
     /** Returns the stored family after recomputing each selected series that has a stale contribution. */
-    public GroupFamily of(GroupFamily stored, MetricFamily chosen) {
+    public GroupFamily recompute(GroupFamily stored, MetricFamily selected) {
         Totals totals = entry.totals();
-        SendersDelta senders = new SendersDelta(entry.history(), entry.work(), key.job(), entry.timeNanos());
+        SendersDelta senders = new SendersDelta(entry.history(), entry.workMeter(), key.job(), entry.timeNanos());
         ExportedGauges gauges = new ExportedGauges(entry.history().senders());
-        SeriesTree series = totals.seriesOf(stored);
-        SeriesTree found = series.among(chosen, totals::spend);
-        MetricFamily current = found.family(stored.metadata());
-        GaugeSums sums = new GaugeSums(new ProcessTables(senders), entry, modeOf(current), warning -> {});
+        SeriesTree series = totals.toSeriesTree(stored);
+        SeriesTree found = series.intersect(selected, totals::spendWork);
+        MetricFamily current = found.asFamily(stored.metadata());
+        GaugeSums sums = new GaugeSums(new ProcessTables(senders), entry, resolveGaugeMode(current), warning -> {});
         MetricFamily.Builder changed = new MetricFamily.Builder();
         for (MetricCursor sum = current.cursor(); sum.nextMetric(); ) {
             changed.add(
                     sum,
-                    gauges.needsRecount(stored.name(), sum, entry.timeNanos())
-                            ? sums.sum(stored.name(), sum.labels(), new TreeMap<>())
+                    gauges.hasStaleContribution(stored.name(), sum, entry.timeNanos())
+                            ? sums.recomputeSum(stored.name(), sum.labels(), new TreeMap<>())
                             : sum.value());
         }
-        senders.endAttempt(true);
-        senders.store(0, Long.MAX_VALUE);
+        senders.commitOrDiscard(true);
+        senders.flush(0, Long.MAX_VALUE);
         return totals.compact(
-                stored.with(series.with(found.withValuesOf(changed.build(stored.metadata())), totals::spend)));
+                stored.with(series.with(found.withValuesOf(changed.build(stored.metadata())), totals::spendWork)));
     }
 
-    private GaugeMode modeOf(MetricFamily family) {
+    private GaugeMode resolveGaugeMode(MetricFamily family) {
         if (!entry.format().supportsRecentSums()) {
             return GaugeMode.SUM;
         }
         Aggregation aggregation = entry.groups().aggregationOf(key).orElse(Aggregation.DEFAULT);
-        return Increments.modeOf(family, aggregation, entry.totals()::spend);
+        return Increments.gaugeModeOf(family, aggregation, entry.totals()::spendWork);
     }
 }

@@ -30,33 +30,33 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
     /** The age at which a contribution becomes stale. Prometheus drops a process's series after the same time. */
     private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    private static final int PARTS_MAX = 10_000;
+    private static final int CONTRIBUTIONS_MAX = 10_000;
 
     /**
      * Updates the sums to which a process's gauge points contribute, and returns them with the labels of their totals.
      */
-    MetricFamily of(
-            GaugeRun.Owner owner, Predicate<DataPointKey> isRepeated, KeyedPoints points, Aggregation aggregation) {
+    MetricFamily updateSums(
+            GaugeRun.Owner owner, Predicate<DataPointKey> isCumulative, KeyedPoints points, Aggregation aggregation) {
         String name = points.family().name();
         SortedMap<PushedMetric, SortedMap<Long, GaugeContribution>> byTotal =
                 new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
         MetricCursor point = points.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            double level = CumulativeToDelta.decode(point.value()).getGauge().getValue();
-            DataPointKey place = points.places().get(i);
-            GaugeContribution part = new GaugeContribution(
-                    ProcessTables.partId(owner, place),
+            double value = CumulativeToDelta.decodeValue(point.value()).getGauge().getValue();
+            DataPointKey pointKey = points.keys().get(i);
+            GaugeContribution contribution = new GaugeContribution(
+                    ProcessTables.contributionId(owner, pointKey),
                     entry.timeNanos(),
-                    level,
-                    isRepeated.test(place) ? 0 : owner.run());
+                    value,
+                    isCumulative.test(pointKey) ? 0 : owner.run());
             byTotal.computeIfAbsent(
                             new PushedMetric(
                                     aggregation.labelsOfTotal(point.labels()), new byte[0], Optional.empty(), true),
                             any -> new TreeMap<>())
-                    .put(part.id(), part);
+                    .put(contribution.id(), contribution);
         }
         MetricFamily.Builder sums = new MetricFamily.Builder();
-        byTotal.forEach((total, levels) -> sums.add(total.labels(), sum(name, total.labels(), levels)));
+        byTotal.forEach((total, updates) -> sums.add(total.labels(), recomputeSum(name, total.labels(), updates)));
         return sums.build(points.family().metadata());
     }
 
@@ -64,25 +64,25 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
      * Stores the given contributions to one sum, drops stale contributions, and returns the encoded sum. Zero values
      * are not stored.
      */
-    byte[] sum(String name, List<Label> labels, SortedMap<Long, GaugeContribution> levels) {
-        List<GaugeContribution> parts = new ArrayList<>(levels.values());
-        parts.removeIf(part -> part.level() == 0 || !Double.isFinite(part.level()));
-        List<GaugeContribution> earlier = tables.parts(name, labels);
+    byte[] recomputeSum(String name, List<Label> labels, SortedMap<Long, GaugeContribution> updates) {
+        List<GaugeContribution> contributions = new ArrayList<>(updates.values());
+        contributions.removeIf(contribution -> contribution.value() == 0 || !Double.isFinite(contribution.value()));
+        List<GaugeContribution> stored = tables.readContributions(name, labels);
         // The current mode decides, so a rule change also affects the contributions that are already stored.
         if (mode != GaugeMode.SUM_RECENT) {
-            earlier.replaceAll(this::renewed);
+            stored.replaceAll(this::renewIfStale);
         }
-        recent(earlier, entry.timeNanos())
-                .filter(part -> !levels.containsKey(part.id()))
-                .forEachOrdered(parts::add);
-        if (parts.size() > PARTS_MAX) {
+        filterRecent(stored, entry.timeNanos())
+                .filter(contribution -> !updates.containsKey(contribution.id()))
+                .forEachOrdered(contributions::add);
+        if (contributions.size() > CONTRIBUTIONS_MAX) {
             warnings.accept(new Warning(Warning.Kind.TOO_MANY_LEVELS, name));
         }
-        List<GaugeContribution> kept = parts.subList(0, Math.min(parts.size(), PARTS_MAX));
-        tables.putParts(name, labels, kept, entry.format().gaugesFollowProcesses());
+        List<GaugeContribution> kept = contributions.subList(0, Math.min(contributions.size(), CONTRIBUTIONS_MAX));
+        tables.putContributions(name, labels, kept, entry.format().supportsProcessGauges());
         double sum = 0;
-        for (GaugeContribution part : kept) {
-            sum += part.level();
+        for (GaugeContribution contribution : kept) {
+            sum += contribution.value();
         }
         Metric.Builder value = Metric.newBuilder();
         value.getGaugeBuilder().setValue(sum);
@@ -93,18 +93,18 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
      * Renews a stale contribution from its run's last export time. This is done lazily, so that an export only needs to
      * renew its run, however many contributions the run has.
      */
-    private GaugeContribution renewed(GaugeContribution part) {
-        if (part.run() == 0 || isRecent(part, entry.timeNanos())) {
-            return part;
+    private GaugeContribution renewIfStale(GaugeContribution contribution) {
+        if (contribution.run() == 0 || isRecent(contribution, entry.timeNanos())) {
+            return contribution;
         }
-        return part.at(tables.lastExportNanos(part.run()));
+        return contribution.withTime(tables.lastExportNanos(contribution.run()));
     }
 
-    static Stream<GaugeContribution> recent(List<GaugeContribution> parts, long nowNanos) {
-        return parts.stream().filter(part -> isRecent(part, nowNanos));
+    static Stream<GaugeContribution> filterRecent(List<GaugeContribution> contributions, long nowNanos) {
+        return contributions.stream().filter(contribution -> isRecent(contribution, nowNanos));
     }
 
-    private static boolean isRecent(GaugeContribution part, long nowNanos) {
-        return nowNanos - part.timeNanos() <= RECENT_NANOS;
+    private static boolean isRecent(GaugeContribution contribution, long nowNanos) {
+        return nowNanos - contribution.timeNanos() <= RECENT_NANOS;
     }
 }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * Identifies the last export that wrote a gauge whose mode removes series. Two sentinel values mark gauges that are, or
  * were, totals of deltas.
  *
- * @param run the {@link KnownProcess#run}, or {@link GaugeRun#startNanos} in the {@code last_run} mode
+ * @param run the {@link KnownProcess#runSequence}, or {@link GaugeRun#startNanos} in the {@code last_run} mode
  * @param timeNanos the export's timestamp, which all its chunks share
  */
 record GaugeWrite(long run, long timeNanos) {

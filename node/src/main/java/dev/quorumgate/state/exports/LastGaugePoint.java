@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
  * sender's clock.
  */
 record LastGaugePoint(long timeNanos, int valueHash) {
-    static LastGaugePoint of(DataPointKey place, byte[] value) {
-        return new LastGaugePoint(place.timeNanos(), (int) Hash64.of(value));
+    static LastGaugePoint of(DataPointKey pointKey, byte[] value) {
+        return new LastGaugePoint(pointKey.timeNanos(), (int) Hash64.of(value));
     }
 
     static LastGaugePoint decode(byte[] encoded) {

@@ -21,10 +21,10 @@ record LastStreamStart(long resource, long startNanos, long timeNanos) {
      * Returns whether a new stream is probably the same counter with a shifted start time, rather than another run's
      * counter.
      */
-    boolean hasMovedTo(DataPointKey next, ExportingProcess sent) {
+    boolean hasStartTimeShifted(DataPointKey next, ExportingProcess exporter) {
         long gap = next.startNanos() - timeNanos;
-        boolean isSameProcess = sent.has(Trait.UNIQUE) && (sent.has(Trait.CERTAIN) || gap < 0);
-        return resource == sent.resource()
+        boolean isSameProcess = exporter.has(Trait.UNIQUE) && (exporter.has(Trait.CERTAIN) || gap < 0);
+        return resource == exporter.resourceHash()
                 && next.startNanos() != startNanos
                 && (isSameProcess || (gap >= 0 && gap <= ADJACENT_NANOS));
     }

@@ -38,13 +38,13 @@ final class ProcessExport implements ExportAggregator {
     private final SendersDelta senders;
     private final Command.Export export;
     private final GroupingKey key;
-    private final LastValueMetrics levelNames;
+    private final LastValueMetrics lastValueMetrics;
     private final Map<Warning.Kind, Warning> warnings = new EnumMap<>(Warning.Kind.class);
     private final ProcessTables tables;
     private final ProcessMatch match;
     private final ProcessPoints points;
-    private final RunValues values;
-    private final GaugeWriter levels;
+    private final RunValues runValues;
+    private final GaugeWriter gaugeWriter;
 
     /** Creates an aggregator for the totals in the group {@code key}. */
     ProcessExport(
@@ -55,24 +55,24 @@ final class ProcessExport implements ExportAggregator {
             GroupingKey key,
             Aggregation aggregation) {
         Rules rules = entry.groups().rules().document();
-        SelectorMatcher matching = entry.groups().matching();
+        SelectorMatcher matcher = entry.groups().matcher();
         this.entry = entry;
         this.totals = new ExportedTotals(entry, aggregation, this::warn);
         this.senders = senders;
         this.export = export;
         this.key = key;
-        this.levelNames = rules.levelsOf(export.key(), matching);
+        this.lastValueMetrics = rules.lastValueMetricsOf(export.key(), matcher);
         this.tables = new ProcessTables(senders);
         this.match = ProcessSearch.find(tables, export, caller.sequence(), entry.timeNanos());
         this.points = new ProcessPoints(entry, senders, tables, match, this::warn);
-        this.values = new RunValues(tables, match.process(), rules.conditionsOf(key, matching), entry.totals()::spend);
-        GaugeRun run = GaugeRun.begunBy(match);
-        if (entry.format().gaugesFollowProcesses() && aggregation.followsProcesses()) {
-            boolean hasLevels = export.metrics().stream().anyMatch(each -> each.temporality() == Temporality.CURRENT);
-            run = tables.advanceGaugeRun(key, match, hasLevels);
-            senders.endAttempt(true); // a rejected metric must not roll this back
+        this.runValues = new RunValues(tables, match.process(), rules.failureConditionsOf(key, matcher), entry.totals()::spendWork);
+        GaugeRun run = GaugeRun.fromFirstExport(match);
+        if (entry.format().supportsProcessGauges() && aggregation.needsProcessTracking()) {
+            boolean hasGauges = export.metrics().stream().anyMatch(each -> each.temporality() == Temporality.CURRENT);
+            run = tables.advanceGaugeRun(key, match, hasGauges);
+            senders.commitOrDiscard(true); // a rejected metric must not roll this back
         }
-        this.levels = new GaugeWriter(entry, key, tables, match, run, points, values, totals);
+        this.gaugeWriter = new GaugeWriter(entry, key, tables, match, run, points, runValues, totals);
     }
 
     private void warn(Warning warning) {
@@ -80,7 +80,7 @@ final class ProcessExport implements ExportAggregator {
     }
 
     @Override
-    public RefusedPoints failing(RefusedPoints refused, RefusedPoints lost) {
+    public RefusedPoints selectPointsThatFailJob(RefusedPoints refused, RefusedPoints lost) {
         return refused;
     }
 
@@ -91,41 +91,41 @@ final class ProcessExport implements ExportAggregator {
 
     @Override
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
-        KeyedPoints sent = slice.placed();
+        KeyedPoints sent = slice.toKeyedPoints();
         Temporality temporality = slice.metric().temporality();
         MetricFamily family = sent.family();
         entry.totals()
-                .spend(levelNames.patterns().size() + (1L + values.conditions().size()) * family.metricCount());
+                .spendWork(lastValueMetrics.patterns().size() + (1L + runValues.conditions().size()) * family.metricCount());
         if (temporality == Temporality.CURRENT) {
-            return levels.write(stored, sent, temporality);
+            return gaugeWriter.write(stored, sent, temporality);
         }
-        if (isLevel(stored, family, temporality)) {
-            if (entry.format().hasLevelsOfAnyType()
-                    && levelNames.isUnintended(family.name(), entry.format().matchesHostMetricsByWord())) {
+        if (isLastValueMetric(stored, family, temporality)) {
+            if (entry.format().supportsLastValueOfAnyType()
+                    && lastValueMetrics.isAccidentalMatch(family.name(), entry.format().matchesHostMetricsByWord())) {
                 warn(new Warning(Warning.Kind.DEFAULT_LEVEL, family.name()));
             }
-            return levels.write(stored, sent, temporality);
+            return gaugeWriter.write(stored, sent, temporality);
         }
         if (family.type() == MetricType.GAUGE && entry.format().mergesOnUndo()) {
-            tables.gaugeWrites(key).put(family.name(), GaugeWrite.ADDED);
+            tables.openGaugeWrites(key).put(family.name(), GaugeWrite.ADDED);
         }
-        values.add(sent, temporality);
-        MetricFamily deltas = temporality == Temporality.DELTA ? ProcessPoints.withSums(family) : points.deltas(sent);
-        return totals.addUnderSharedName(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
+        runValues.add(sent, temporality);
+        MetricFamily deltas = temporality == Temporality.DELTA ? ProcessPoints.fillMissingSums(family) : points.toDeltas(sent);
+        return totals.addWithTypeConversion(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
     }
 
-    private boolean isLevel(@Nullable GroupFamily stored, MetricFamily family, Temporality temporality)
+    private boolean isLastValueMetric(@Nullable GroupFamily stored, MetricFamily family, Temporality temporality)
             throws NotAddableException {
-        if (!levelNames.has(family.name())) {
+        if (!lastValueMetrics.matches(family.name())) {
             return false;
         }
-        if (!entry.format().hasLevelsOfAnyType()) {
+        if (!entry.format().supportsLastValueOfAnyType()) {
             return family.type() == MetricType.COUNTER && temporality == Temporality.CUMULATIVE;
         }
         // If a run started before the metric became a last-value metric, its earlier deltas exist only in the total, so
         // that run keeps adding.
         return temporality == Temporality.CUMULATIVE
-                || match.beginsRun()
+                || match.startsRun()
                 || export.isContinuation()
                 || stored == null
                 || !RestoredTotalsMerger.hasCreationTime(stored.family());
@@ -135,43 +135,43 @@ final class ProcessExport implements ExportAggregator {
     @Override
     public void finish(boolean isRefused) {
         entry.groups().markExported(Objects.requireNonNull(entry.groups().group(key)));
-        Run run = values.run(entry.timeNanos(), export.source(), entry.format().judgesUnsentCounters())
-                .on(entry.format().keepsHosts() ? export.process().orElseThrow().host() : "");
-        match.slots().remember(tables, match);
-        if (entry.format().comparesExports()) {
-            points.checkStart(key.job());
+        Run run = runValues.evaluateRun(entry.timeNanos(), export.source(), entry.format().treatsUnsentCountersAsZero())
+                .withHost(entry.format().supportsRunHosts() ? export.process().orElseThrow().host() : "");
+        match.slots().storeProcess(tables, match);
+        if (entry.format().detectsAmbiguousExports()) {
+            points.warnIfStartTimeShifted(key.job());
         }
-        if (match.isInDoubt() || mayBeARetry()) {
+        if (match.isAmbiguous() || detectPossibleRetry()) {
             warn(new Warning(Warning.Kind.AMBIGUOUS, ""));
         }
-        senders.endAttempt(true);
-        entry.runs()
-                .exported(
+        senders.commitOrDiscard(true);
+        entry.runRecorder()
+                .recordExport(
                         key,
                         run,
-                        match.beginsRun(),
-                        match.isLatest(),
+                        match.startsRun(),
+                        match.isLatestExport(),
                         isRefused
                                 ? Optional.of(Run.Kind.REFUSED)
                                 : export.isContinuation() ? Optional.empty() : Optional.of(Run.Kind.RECOVERED));
-        List<Warning> all = new ArrayList<>(export.process().orElseThrow().warnings());
-        all.addAll(warnings.values());
-        export.refused().reasons().forEach(reason -> all.add(new Warning(Warning.Kind.INVALID, reason)));
-        if (senders.forgotten() > 0) {
-            all.add(new Warning(Warning.Kind.FORGOTTEN, ""));
+        List<Warning> allWarnings = new ArrayList<>(export.process().orElseThrow().warnings());
+        allWarnings.addAll(warnings.values());
+        export.refused().reasons().forEach(reason -> allWarnings.add(new Warning(Warning.Kind.INVALID, reason)));
+        if (senders.skippedPointCount() > 0) {
+            allWarnings.add(new Warning(Warning.Kind.FORGOTTEN, ""));
         }
-        entry.runs().warned(key, all);
-        senders.store(export.id(), export.senderBytesMax());
+        entry.runRecorder().recordWarnings(key, allWarnings);
+        senders.flush(export.id(), export.senderBytesMax());
     }
 
     /**
      * Records the export's content hash, and returns whether it was seen before. Identical deltas without an ID may be
      * a retry or come from two processes, and are counted twice.
      */
-    private boolean mayBeARetry() {
-        return entry.format().comparesExports()
-                && match.sent().content() != 0
+    private boolean detectPossibleRetry() {
+        return entry.format().detectsAmbiguousExports()
+                && match.exporter().contentHash() != 0
                 && !export.isContinuation()
-                && tables.repeatsContent(match.sent());
+                && tables.detectDuplicateContent(match.exporter());
     }
 }

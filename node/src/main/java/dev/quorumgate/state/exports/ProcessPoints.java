@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ProcessPoints {
 
     /** The tolerated clock skew. A data point dated further in the future does not block later points. */
-    static final long AHEAD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
+    static final long CLOCK_SKEW_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
     private static final long MILLISECOND = 1_000_000;
 
@@ -46,9 +46,9 @@ final class ProcessPoints {
      * The new stream with the latest start time. It represents all of the export's streams in the check for a shifting
      * start time.
      */
-    private @Nullable DataPointKey newest;
+    private @Nullable DataPointKey newestStream;
 
-    private String nameOfNewest = "";
+    private String newestMetricName = "";
 
     ProcessPoints(
             EntryContext entry,
@@ -66,204 +66,204 @@ final class ProcessPoints {
     }
 
     /** Returns the family with a sum of zero in each histogram or summary that has no sum. */
-    static MetricFamily withSums(MetricFamily family) {
+    static MetricFamily fillMissingSums(MetricFamily family) {
         if (!family.type().hasSumAndCount()) {
             return family;
         }
-        MetricFamily.Builder whole = new MetricFamily.Builder();
+        MetricFamily.Builder result = new MetricFamily.Builder();
         for (MetricCursor point = family.cursor(); point.nextMetric(); ) {
-            whole.add(
+            result.add(
                     point,
-                    CumulativeToDelta.withSum(CumulativeToDelta.decode(point.value()), Metric.getDefaultInstance())
+                    CumulativeToDelta.fillMissingSum(CumulativeToDelta.decodeValue(point.value()), Metric.getDefaultInstance())
                             .toByteArray());
         }
-        return whole.build(family.metadata());
+        return result.build(family.metadata());
     }
 
     /** Converts cumulative data points to deltas. The delta of a retried or delayed point is zero. */
-    MetricFamily deltas(KeyedPoints points) throws NotAddableException {
+    MetricFamily toDeltas(KeyedPoints points) throws NotAddableException {
         MetricFamily.Builder deltas = new MetricFamily.Builder();
         MetricCursor point = points.family().cursor();
 
         for (int i = 0; point.nextMetric(); i++) {
             deltas.add(
                     point,
-                    delta(points.places().get(i), point.value(), points.family().name())
+                    computeDelta(points.keys().get(i), point.value(), points.family().name())
                             .toByteArray());
         }
         return deltas.build(points.family().metadata());
     }
 
-    private Metric delta(DataPointKey place, byte[] fields, String name) throws NotAddableException {
+    private Metric computeDelta(DataPointKey pointKey, byte[] fields, String name) throws NotAddableException {
         Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
-        StreamIds stream = streamOf(place);
-        Metric earlier = senders.latest(stream, fields.length);
-        Metric value = CumulativeToDelta.withSum(
-                CumulativeToDelta.decode(fields), Objects.requireNonNullElse(earlier, Metric.getDefaultInstance()));
-        if (earlier == null) {
-            if (senders.isLost(stream, value, process.forgottenNanos())) {
-                return CumulativeToDelta.between(value, value);
+        StreamIds stream = resolveStream(pointKey);
+        Metric previous = senders.readLastValue(stream, fields.length);
+        Metric value = CumulativeToDelta.fillMissingSum(
+                CumulativeToDelta.decodeValue(fields), Objects.requireNonNullElse(previous, Metric.getDefaultInstance()));
+        if (previous == null) {
+            if (senders.baselineIfEvicted(stream, value, process.evictedExportNanos())) {
+                return CumulativeToDelta.computeDelta(value, value);
             }
-            senders.remember(stream, value);
-            Metric inherited = inherited(place, value, warn);
+            senders.putLastValue(stream, value);
+            Metric inherited = findInheritedValue(pointKey, value, warn);
             if (inherited != null) {
-                return difference(inherited, value, warn);
+                return computeIncrease(inherited, value, warn);
             }
-            if (CumulativeToDelta.hasCounted(value) && (newest == null || isNewer(place, newest))) {
-                newest = place;
-                nameOfNewest = name;
+            if (CumulativeToDelta.hasPositiveCount(value) && (newestStream == null || isNewer(pointKey, newestStream))) {
+                newestStream = pointKey;
+                newestMetricName = name;
             }
             return value;
         }
-        if (format.comparesExports()
-                && match.beginsRun()
+        if (format.detectsAmbiguousExports()
+                && match.startsRun()
                 && !process.isNamed()
-                && place.startNanos() != 0
-                && place.startNanos() % MILLISECOND == 0) {
+                && pointKey.startNanos() != 0
+                && pointKey.startNanos() % MILLISECOND == 0) {
             warn.accept(Warning.Kind.AMBIGUOUS); // another process started this series in the same millisecond
         }
-        if (CumulativeToDelta.isAhead(value, earlier)) {
-            senders.remember(stream, value);
-        } else if (CumulativeToDelta.isAhead(earlier, value) && match.follows(place)) {
-            if (place.startNanos() == 0) { // without a start time, only a decrease reveals a restart
-                senders.remember(stream, value);
+        if (CumulativeToDelta.hasHigherCount(value, previous)) {
+            senders.putLastValue(stream, value);
+        } else if (CumulativeToDelta.hasHigherCount(previous, value) && match.isNewerThanStored(pointKey)) {
+            if (pointKey.startNanos() == 0) { // without a start time, only a decrease reveals a restart
+                senders.putLastValue(stream, value);
                 return value;
             }
             warn.accept(Warning.Kind.FELL);
         }
-        return difference(earlier, value, warn);
+        return computeIncrease(previous, value, warn);
     }
 
     /**
      * Returns whether the first stream started later. The series ID breaks ties, because points are unordered and the
      * next export must select the same series.
      */
-    private static boolean isNewer(DataPointKey place, DataPointKey other) {
-        return place.startNanos() != other.startNanos()
-                ? place.startNanos() > other.startNanos()
-                : place.series() < other.series();
+    private static boolean isNewer(DataPointKey pointKey, DataPointKey other) {
+        return pointKey.startNanos() != other.startNanos()
+                ? pointKey.startNanos() > other.startNanos()
+                : pointKey.seriesHash() < other.seriesHash();
     }
 
     /**
      * Warns if the export restarts a series that the previous export also started, which indicates a shifting start
      * time.
      */
-    void checkStart(String job) {
-        DataPointKey place = newest;
-        if (place == null) {
+    void warnIfStartTimeShifted(String job) {
+        DataPointKey pointKey = newestStream;
+        if (pointKey == null) {
             return;
         }
-        ExportingProcess sent = match.sent();
-        ProcessTables.Table<Long, LastStreamStart> starts = tables.lastStarts(job, place);
-        if (starts.get(sent.resource())
-                .filter(last -> last.hasMovedTo(place, sent))
+        ExportingProcess exporter = match.exporter();
+        ProcessTables.Table<Long, LastStreamStart> starts = tables.openLastStreamStarts(job, pointKey);
+        if (starts.get(exporter.resourceHash())
+                .filter(last -> last.hasStartTimeShifted(pointKey, exporter))
                 .isPresent()) {
-            warnings.accept(new Warning(Warning.Kind.MOVING_START, nameOfNewest));
+            warnings.accept(new Warning(Warning.Kind.MOVING_START, newestMetricName));
         }
-        starts.put(sent.resource(), new LastStreamStart(sent.resource(), place.startNanos(), place.timeNanos()));
+        starts.put(exporter.resourceHash(), new LastStreamStart(exporter.resourceHash(), pointKey.startNanos(), pointKey.timeNanos()));
     }
 
     /**
      * Returns the IDs under which a point's stream is stored. The stream may have been stored before its process was
      * tracked, as in format 7.
      */
-    private StreamIds streamOf(DataPointKey place) {
-        StreamIds sent = match.sent().streamOf(place);
-        StreamIds own = StreamIds.of(process.resource(), process.isNamed(), place);
-        return own.equals(sent) || tables.hasValue(own) || !tables.hasValue(sent) ? own : sent;
+    private StreamIds resolveStream(DataPointKey pointKey) {
+        StreamIds sentStream = match.exporter().streamIdsOf(pointKey);
+        StreamIds processStream = StreamIds.of(process.resource(), process.isNamed(), pointKey);
+        return processStream.equals(sentStream) || tables.hasValue(processStream) || !tables.hasValue(sentStream) ? processStream : sentStream;
     }
 
     /**
      * Returns the portion of a stream's first value that this process did not count itself, or null if there is none.
      */
-    private @Nullable Metric inherited(DataPointKey place, Metric value, Consumer<Warning.Kind> warn) {
-        if (place.startNanos() == place.timeNanos()
-                && match.sent().has(Trait.MARKS_UNKNOWN_STARTS)
-                && CumulativeToDelta.hasCounted(value)) {
+    private @Nullable Metric findInheritedValue(DataPointKey pointKey, Metric value, Consumer<Warning.Kind> warn) {
+        if (pointKey.startNanos() == pointKey.timeNanos()
+                && match.exporter().has(Trait.MARKS_UNKNOWN_STARTS)
+                && CumulativeToDelta.hasPositiveCount(value)) {
             warn.accept(Warning.Kind.UNKNOWN_START);
             return value;
         }
-        if (!match.beginsRun() && tables.wasLevel(process, place)) {
+        if (!match.startsRun() && tables.wasLastValueMetric(process, pointKey)) {
             return value; // a last-value metric until the rules changed
         }
         if (process.parent() == 0) {
             return null;
         }
-        Optional<Metric> ofParent = tables.valueOf(StreamIds.of(process.parent(), process.isNamed(), place));
-        if (ofParent.isEmpty()) {
+        Optional<Metric> parentValue = tables.findStreamValue(StreamIds.of(process.parent(), process.isNamed(), pointKey));
+        if (parentValue.isEmpty()) {
             return null;
         }
-        if (!format.needsProofOfAFork()) {
+        if (!format.requiresParentPidForFork()) {
             warn.accept(Warning.Kind.FORKED);
-            return ofParent.get();
+            return parentValue.get();
         }
         // A process never reports less than it inherited, so a zero on either side means that nothing was inherited.
-        if (!CumulativeToDelta.hasCounted(ofParent.get()) || !CumulativeToDelta.hasCounted(value)) {
+        if (!CumulativeToDelta.hasPositiveCount(parentValue.get()) || !CumulativeToDelta.hasPositiveCount(value)) {
             return null;
         }
-        boolean isProven = match.namesItsParent() && !CumulativeToDelta.isAhead(ofParent.get(), value);
+        boolean isProven = match.hasMatchingParentPid() && !CumulativeToDelta.hasHigherCount(parentValue.get(), value);
         warn.accept(isProven ? Warning.Kind.FORKED : Warning.Kind.SHARED_START);
-        return isProven ? ofParent.get() : null;
+        return isProven ? parentValue.get() : null;
     }
 
-    private static Metric difference(Metric earlier, Metric value, Consumer<Warning.Kind> warn)
+    private static Metric computeIncrease(Metric previous, Metric value, Consumer<Warning.Kind> warn)
             throws NotAddableException {
-        if (!CumulativeToDelta.isAhead(value, earlier)) {
-            return CumulativeToDelta.between(value, value);
+        if (!CumulativeToDelta.hasHigherCount(value, previous)) {
+            return CumulativeToDelta.computeDelta(value, value);
         }
         try {
-            return CumulativeToDelta.between(earlier, value);
+            return CumulativeToDelta.computeDelta(previous, value);
         } catch (NotAddableException e) {
             warn.accept(Warning.Kind.FELL);
-            return CumulativeToDelta.withoutBuckets(earlier, value);
+            return CumulativeToDelta.countAndSumDelta(previous, value);
         }
     }
 
     /** Converts deltas to last values, by accumulating everything that the run has sent for each series. */
-    KeyedPoints summed(KeyedPoints deltas, LongConsumer work) throws NotAddableException {
-        ProcessTables.Table<DataPointKey, Metric> sums = tables.summedDeltas(process);
-        MetricFamily.Builder levels = new MetricFamily.Builder();
+    KeyedPoints accumulateDeltas(KeyedPoints deltas, LongConsumer work) throws NotAddableException {
+        ProcessTables.Table<DataPointKey, Metric> sums = tables.openAccumulatedDeltas(process);
+        MetricFamily.Builder lastValues = new MetricFamily.Builder();
         MetricCursor point = deltas.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            DataPointKey place = deltas.places().get(i);
-            Metric sum = CumulativeToDelta.plus(
-                    deltas.family().type(), sums.get(place), CumulativeToDelta.decode(point.value()), work);
+            DataPointKey pointKey = deltas.keys().get(i);
+            Metric sum = CumulativeToDelta.addDelta(
+                    deltas.family().type(), sums.get(pointKey), CumulativeToDelta.decodeValue(point.value()), work);
             work.accept(sum.getSerializedSize());
-            sums.put(place, sum);
-            levels.add(point, sum.toByteArray());
+            sums.put(pointKey, sum);
+            lastValues.add(point, sum.toByteArray());
         }
-        return new KeyedPoints(levels.build(deltas.family().metadata()), deltas.places());
+        return new KeyedPoints(lastValues.build(deltas.family().metadata()), deltas.keys());
     }
 
     /**
      * Records and returns the gauge points that no newer point from the process has superseded. Two exports can have
      * the same timestamp.
      *
-     * @param keepsRepeated true to include a point that equals the last recorded point
+     * @param keepsDuplicates true to include a point that equals the last recorded point
      */
-    KeyedPoints latestLevels(KeyedPoints points, boolean keepsRepeated) {
-        ProcessTables.Table<DataPointKey, LastGaugePoint> levels = tables.lastLevels(process);
+    KeyedPoints acceptLatestGaugePoints(KeyedPoints points, boolean keepsDuplicates) {
+        ProcessTables.Table<DataPointKey, LastGaugePoint> lastValues = tables.openLastGaugePoints(process);
         MetricFamily.Builder latest = new MetricFamily.Builder();
-        List<DataPointKey> places = new ArrayList<>();
+        List<DataPointKey> pointKeys = new ArrayList<>();
         MetricCursor point = points.family().cursor();
-        boolean isShared = match.sent().keys().byTime() == 0 && match.sent().name() == 0;
+        boolean isAnonymous = match.exporter().keys().byTime() == 0 && match.exporter().nameHash() == 0;
         for (int i = 0; point.nextMetric(); i++) {
-            DataPointKey place = points.places().get(i);
-            Optional<LastGaugePoint> known = levels.get(place);
-            LastGaugePoint next = LastGaugePoint.of(place, point.value());
-            long knownNanos = known.map(LastGaugePoint::timeNanos).orElse(0L);
+            DataPointKey pointKey = points.keys().get(i);
+            Optional<LastGaugePoint> previous = lastValues.get(pointKey);
+            LastGaugePoint next = LastGaugePoint.of(pointKey, point.value());
+            long previousNanos = previous.map(LastGaugePoint::timeNanos).orElse(0L);
             boolean isLate =
-                    place.timeNanos() < knownNanos && !(match.beginsRun() && knownNanos > nowNanos + AHEAD_NANOS_MAX);
-            if (isLate && isShared) {
+                    pointKey.timeNanos() < previousNanos && !(match.startsRun() && previousNanos > nowNanos + CLOCK_SKEW_NANOS_MAX);
+            if (isLate && isAnonymous) {
                 warnings.accept(
                         new Warning(Warning.Kind.AMBIGUOUS, points.family().name()));
             }
-            if (!isLate && (keepsRepeated || match.beginsRun() || !known.equals(Optional.of(next)))) {
-                levels.put(place, next);
+            if (!isLate && (keepsDuplicates || match.startsRun() || !previous.equals(Optional.of(next)))) {
+                lastValues.put(pointKey, next);
                 latest.add(point);
-                places.add(place);
+                pointKeys.add(pointKey);
             }
         }
-        return new KeyedPoints(latest.build(points.family().metadata()), places);
+        return new KeyedPoints(latest.build(points.family().metadata()), pointKeys);
     }
 }

@@ -32,13 +32,13 @@ final class ProcessSearch {
     private final ProcessTables tables;
     private final Command.Export export;
     private final ProcessSlots slots;
-    private final ExportingProcess sent;
+    private final ExportingProcess exporter;
 
     private ProcessSearch(ProcessTables tables, Command.Export export) {
         this.tables = tables;
         this.export = export;
         this.slots = ProcessSlots.of(tables, export);
-        this.sent = slots.sent();
+        this.exporter = slots.exporter();
     }
 
     /**
@@ -48,72 +48,72 @@ final class ProcessSearch {
      */
     static ProcessMatch find(ProcessTables tables, Command.Export export, long sequence, long nowNanos) {
         ProcessSearch search = new ProcessSearch(tables, export);
-        return search.withSameTime()
-                .or(search::withPrecedingDeltas)
-                .or(search::withSameUniqueName)
-                .or(search::withRepeatedLevels)
-                .<ProcessMatch>map(known -> new ProcessMatch.SameRun(search.slots, known, known.after(search.sent)))
-                .orElseGet(() -> search.begin(sequence, nowNanos));
+        return search.findByTimestamp()
+                .or(search::findByPrecedingDeltas)
+                .or(search::findByUniqueName)
+                .or(search::findForRetryOrContinuation)
+                .<ProcessMatch>map(candidate -> new ProcessMatch.SameRun(search.slots, candidate, candidate.withExport(search.exporter)))
+                .orElseGet(() -> search.startRun(sequence, nowNanos));
     }
 
     /**
      * Finds the process by timestamp: cumulative points keep their start time, and retried deltas keep their end time.
      */
-    private Optional<KnownProcess> withSameTime() {
-        return Optional.ofNullable(slots.byTime().own());
+    private Optional<KnownProcess> findByTimestamp() {
+        return Optional.ofNullable(slots.byTime().matchedProcess());
     }
 
     /** Finds the process whose previous deltas ended when this export's deltas start. */
-    private Optional<KnownProcess> withPrecedingDeltas() {
-        return Optional.ofNullable(slots.previous().own());
+    private Optional<KnownProcess> findByPrecedingDeltas() {
+        return Optional.ofNullable(slots.previous().matchedProcess());
     }
 
-    private Optional<KnownProcess> withSameUniqueName() {
-        long deltaGapMax = sent.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX;
-long gapMax = sent.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
-        return namesake().filter(known -> sent.has(Trait.UNIQUE) && sent.startNanos() - known.timeNanos() <= gapMax);
+    private Optional<KnownProcess> findByUniqueName() {
+        long deltaGapMax = exporter.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX;
+long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
+        return findByName().filter(candidate -> exporter.has(Trait.UNIQUE) && exporter.startNanos() - candidate.timeNanos() <= gapMax);
     }
 
     /**
      * Finds the process for an export without a timestamp key, which continues a run only if it is a later chunk or a
      * retry. Retried deltas were already deduplicated.
      */
-    private Optional<KnownProcess> withRepeatedLevels() {
-        return namesake()
-                .filter(known -> !sent.has(Trait.UNIQUE) && slots.byTime().id() == 0)
-                .filter(known -> export.isContinuation()
+    private Optional<KnownProcess> findForRetryOrContinuation() {
+        return findByName()
+                .filter(candidate -> !exporter.has(Trait.UNIQUE) && slots.byTime().id() == 0)
+                .filter(candidate -> export.isContinuation()
                         || (export.id() == 0
-                                && sent.timeNanos() <= known.timeNanos()
-                                && known.timeNanos() - sent.timeNanos() <= GAP_NANOS_MAX));
+                                && exporter.timeNanos() <= candidate.timeNanos()
+                                && candidate.timeNanos() - exporter.timeNanos() <= GAP_NANOS_MAX));
     }
 
-    private Optional<KnownProcess> namesake() {
-        return Optional.ofNullable(slots.byName().own());
+    private Optional<KnownProcess> findByName() {
+        return Optional.ofNullable(slots.byName().matchedProcess());
     }
 
-    private ProcessMatch begin(long sequence, long nowNanos) {
+    private ProcessMatch startRun(long sequence, long nowNanos) {
         // A collector can split an export, and a later chunk then has a later start time.
-        Optional<KnownProcess> whole = namesake().filter(known -> sent.startNanos() <= known.timeNanos());
-        long byTime = slots.byTime().id();
-        long age = sent.timeNanos() - sent.startNanos();
-        boolean hasAge = byTime != 0 || sent.has(Trait.UNIQUE);
+        Optional<KnownProcess> overlapping = findByName().filter(candidate -> exporter.startNanos() <= candidate.timeNanos());
+        long timeKey = slots.byTime().id();
+        long age = exporter.timeNanos() - exporter.startNanos();
+        boolean hasStartTime = timeKey != 0 || exporter.has(Trait.UNIQUE);
         KnownProcess process = new KnownProcess(
-                byTime != 0 && !sent.has(Trait.UNIQUE) ? byTime : slots.byName().id(),
-                whole.map(KnownProcess::resource).orElse(sent.resource()),
-                whole.map(KnownProcess::isNamed).orElse(sent.has(Trait.NAMED)),
-                sent.name(),
-                relative().map(KnownProcess::resource).orElse(0L),
-                sent.has(Trait.CUMULATIVE) ? tables.forgottenNanos(byTime) : 0,
+                timeKey != 0 && !exporter.has(Trait.UNIQUE) ? timeKey : slots.byName().id(),
+                overlapping.map(KnownProcess::resource).orElse(exporter.resourceHash()),
+                overlapping.map(KnownProcess::isNamed).orElse(exporter.has(Trait.NAMED)),
+                exporter.nameHash(),
+                findPossibleParent().map(KnownProcess::resource).orElse(0L),
+                exporter.has(Trait.CUMULATIVE) ? tables.tombstoneSeenNanos(timeKey) : 0,
                 sequence,
-                hasAge && age > 0 && age <= FIRST_EXPORT_NANOS_MAX ? nowNanos - age : nowNanos,
-                sent.timeNanos(),
-                sent.attributes());
-        return namesake()
-                .<ProcessMatch>map(known -> new ProcessMatch.NextRun(slots, known, process))
+                hasStartTime && age > 0 && age <= FIRST_EXPORT_NANOS_MAX ? nowNanos - age : nowNanos,
+                exporter.timeNanos(),
+                exporter.attributeHashes());
+        return findByName()
+                .<ProcessMatch>map(candidate -> new ProcessMatch.NextRun(slots, candidate, process))
                 .orElseGet(() -> new ProcessMatch.NewProcess(slots, process));
     }
 
-    private Optional<KnownProcess> relative() {
-        return Optional.ofNullable(slots.byTime().other()).filter(known -> known.isRelativeOf(sent));
+    private Optional<KnownProcess> findPossibleParent() {
+        return Optional.ofNullable(slots.byTime().collidingProcess()).filter(candidate -> candidate.isRelatedByFork(exporter));
     }
 }

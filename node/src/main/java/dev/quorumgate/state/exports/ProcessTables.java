@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Typed access to the state that the cluster tracks for OTLP processes. Each logical table is one row of
  * {@link Senders}, so a single size limit bounds them all. This class derives the row IDs, which are part of the log
- * format. The next {@link SendersDelta#endAttempt} commits or discards each change.
+ * format. The next {@link SendersDelta#commitOrDiscard} commits or discards each change.
  */
 final class ProcessTables {
     /** The key in a row that has a single value. */
     static final long VALUE = 0;
 
     /** The hash salt that distinguishes a process's last-value rows from its other rows. */
-    private static final long LEVELS = 1;
+    private static final long LAST_VALUES = 1;
 
     private static final long GAUGES = 2;
     private static final long STARTS = 3;
@@ -40,13 +40,13 @@ final class ProcessTables {
      * The number of hash buckets shared by all resources that send a series, so that a busy job does not need a row per
      * process.
      */
-    private static final int START_PLACES = 256;
+    private static final int START_BUCKETS = 256;
 
     private final SendersDelta senders;
 
     /** A typed map backed by one row of the sender table. */
     record Table<K, V>(
-            SendersDelta.Open row, ToLongFunction<K> idOf, Function<byte[], V> decode, Function<V, byte[]> encode) {
+            SendersDelta.MutableRow row, ToLongFunction<K> idOf, Function<byte[], V> decode, Function<V, byte[]> encode) {
         Optional<V> get(K key) {
             return Optional.ofNullable(row.get(idOf.applyAsLong(key))).map(decode);
         }
@@ -62,24 +62,24 @@ final class ProcessTables {
 
     /** Returns the process stored under a key before this export, or null if there was none. */
     @Nullable
-    KnownProcess process(long key) {
-        byte[] encoded = senders.peek(key, VALUE);
+    KnownProcess findProcess(long key) {
+        byte[] encoded = senders.peekValue(key, VALUE);
         return encoded == null ? null : KnownProcess.decode(encoded);
     }
 
     /** Returns the fallback key for a process whose key is taken by a process with a different name. */
-    static long keyWithName(long key, ExportingProcess sent) {
-        return Hash64.mix(key, sent.name());
+    static long keyWithName(long key, ExportingProcess exporter) {
+        return Hash64.mix(key, exporter.nameHash());
     }
 
     /** Returns the fallback key for a process whose key is taken by a process with the same name. */
-    static long keyWithResource(long key, ExportingProcess sent) {
-        return Hash64.mix(key, sent.resource());
+    static long keyWithResource(long key, ExportingProcess exporter) {
+        return Hash64.mix(key, exporter.resourceHash());
     }
 
     /** Stores a process under a key. See {@link Sender#startNanos} for the start time. */
     void putProcess(long key, long startNanos, KnownProcess process) {
-        senders.notes(key, startNanos).put(VALUE, process.encode());
+        senders.openMetadataRow(key, startNanos).put(VALUE, process.encode());
     }
 
     void removeProcess(long key) {
@@ -87,33 +87,33 @@ final class ProcessTables {
     }
 
     /** Returns the last export time of an evicted process, or 0 if no process with this key was evicted. */
-    long forgottenNanos(long key) {
-        return senders.markOf(key);
+    long tombstoneSeenNanos(long key) {
+        return senders.tombstoneSeenNanos(key);
     }
 
     /** Returns a stream's value from before this export, without updating its sender's last-seen time. */
-    Optional<Metric> valueOf(StreamIds stream) {
-        return Optional.ofNullable(senders.peek(stream.sender(), stream.id())).map(CumulativeToDelta::decode);
+    Optional<Metric> findStreamValue(StreamIds stream) {
+        return Optional.ofNullable(senders.peekValue(stream.sender(), stream.id())).map(CumulativeToDelta::decodeValue);
     }
 
     boolean hasValue(StreamIds stream) {
-        return senders.peek(stream.sender(), stream.id()) != null;
+        return senders.peekValue(stream.sender(), stream.id()) != null;
     }
 
-    Table<DataPointKey, LastGaugePoint> lastLevels(KnownProcess process) {
+    Table<DataPointKey, LastGaugePoint> openLastGaugePoints(KnownProcess process) {
         return new Table<>(
-                senders.notes(Hash64.mix(process.id(), LEVELS), 0),
-                DataPointKey::series,
+                senders.openMetadataRow(Hash64.mix(process.id(), LAST_VALUES), 0),
+                DataPointKey::seriesHash,
                 LastGaugePoint::decode,
                 LastGaugePoint::encode);
     }
 
     /** Opens the table of deltas that a process's current run has accumulated for its last-value metrics. */
-    Table<DataPointKey, Metric> summedDeltas(KnownProcess process) {
+    Table<DataPointKey, Metric> openAccumulatedDeltas(KnownProcess process) {
         return new Table<>(
-                senders.notes(Hash64.mix(Hash64.mix(process.id(), LEVELS), process.run()), 0),
-                DataPointKey::series,
-                CumulativeToDelta::decode,
+                senders.openMetadataRow(Hash64.mix(Hash64.mix(process.id(), LAST_VALUES), process.runSequence()), 0),
+                DataPointKey::seriesHash,
+                CumulativeToDelta::decodeValue,
                 Metric::toByteArray);
     }
 
@@ -121,62 +121,62 @@ final class ProcessTables {
      * Opens the table of a series' latest stream starts, keyed by resource hash. Resources share buckets, so a value
      * may belong to another resource.
      */
-    Table<Long, LastStreamStart> lastStarts(String job, DataPointKey place) {
+    Table<Long, LastStreamStart> openLastStreamStarts(String job, DataPointKey pointKey) {
         return new Table<>(
-                senders.notes(Hash64.mix(Hash64.mix(Hash64.of(job), STARTS), place.series()), 0),
-                resource -> Math.floorMod(resource, START_PLACES),
+                senders.openMetadataRow(Hash64.mix(Hash64.mix(Hash64.of(job), STARTS), pointKey.seriesHash()), 0),
+                resource -> Math.floorMod(resource, START_BUCKETS),
                 LastStreamStart::decode,
                 LastStreamStart::encode);
     }
 
-    /** Records the {@link ExportingProcess#content} hash, and returns whether an earlier export had the same hash. */
-    boolean repeatsContent(ExportingProcess sent) {
-        senders.notes(sent.content(), 0).put(VALUE, new byte[0]);
-        return senders.peek(sent.content(), VALUE) != null;
+    /** Records the {@link ExportingProcess#contentHash} hash, and returns whether an earlier export had the same hash. */
+    boolean detectDuplicateContent(ExportingProcess exporter) {
+        senders.openMetadataRow(exporter.contentHash(), 0).put(VALUE, new byte[0]);
+        return senders.peekValue(exporter.contentHash(), VALUE) != null;
     }
 
     /**
      * Opens the table of how each of a group's gauges was last written, keyed by metric name. Gauges that simply keep
      * each series' last value have no entry.
      */
-    Table<String, GaugeWrite> gaugeWrites(GroupingKey key) {
-        return new Table<>(senders.notes(idOfGauges(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
+    Table<String, GaugeWrite> openGaugeWrites(GroupingKey key) {
+        return new Table<>(senders.openMetadataRow(gaugeWritesRowId(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
     }
 
-    /** Reads how a gauge was last written from an immutable sender table. See {@link #gaugeWrites}. */
-    static Optional<GaugeWrite> gaugeWriteIn(Senders all, GroupingKey key, String name) {
-        return valueIn(all, idOfGauges(key), Hash64.of(name)).map(GaugeWrite::decode);
+    /** Reads how a gauge was last written from an immutable sender table. See {@link #openGaugeWrites}. */
+    static Optional<GaugeWrite> findGaugeWrite(Senders senderTable, GroupingKey key, String name) {
+        return findValue(senderTable, gaugeWritesRowId(key), Hash64.of(name)).map(GaugeWrite::decode);
     }
 
-    private static long idOfGauges(GroupingKey key) {
+    private static long gaugeWritesRowId(GroupingKey key) {
         return Hash64.mix(key.hash64(), GAUGES);
     }
 
-    private static Optional<byte[]> valueIn(Senders all, long id, long key) {
-        Sender row = all.byId().get(id);
+    private static Optional<byte[]> findValue(Senders senderTable, long id, long key) {
+        Sender row = senderTable.byId().get(id);
         return Optional.ofNullable(row == null ? null : row.values().get(key));
     }
 
     /** Returns whether the series was treated as a last-value metric before this export. */
-    boolean wasLevel(KnownProcess process, DataPointKey place) {
-        return senders.peek(Hash64.mix(process.id(), LEVELS), place.series()) != null;
+    boolean wasLastValueMetric(KnownProcess process, DataPointKey pointKey) {
+        return senders.peekValue(Hash64.mix(process.id(), LAST_VALUES), pointKey.seriesHash()) != null;
     }
 
     /**
      * Returns whether a point's interval includes the previous point's timestamp. The series is then cumulative, and
      * appears in every export for as long as it exists.
      */
-    boolean isRepeated(KnownProcess process, DataPointKey place) {
-        byte[] last = senders.peek(Hash64.mix(process.id(), LEVELS), place.series());
+    boolean isCumulativeSeries(KnownProcess process, DataPointKey pointKey) {
+        byte[] last = senders.peekValue(Hash64.mix(process.id(), LAST_VALUES), pointKey.seriesHash());
         return last != null
-                && place.startNanos() != 0
-                && place.startNanos() < LastGaugePoint.decode(last).timeNanos();
+                && pointKey.startNanos() != 0
+                && pointKey.startNanos() < LastGaugePoint.decode(last).timeNanos();
     }
 
     /** Opens the table of values that a process's current run has reported for each failure condition. */
-    Table<FailureCondition, ConditionValues> conditionValues(KnownProcess process) {
+    Table<FailureCondition, ConditionValues> openConditionValues(KnownProcess process) {
         return new Table<>(
-                senders.notes(Hash64.mix(process.id(), ~process.run()), 0),
+                senders.openMetadataRow(Hash64.mix(process.id(), ~process.runSequence()), 0),
                 condition -> Hash64.of(condition.text()),
                 ConditionValues::decode,
                 ConditionValues::encode);
@@ -186,21 +186,21 @@ final class ProcessTables {
      * Adds an export to its resource's run, and returns the updated run. This also renews the process's contributions
      * to gauge sums.
      */
-    GaugeRun advanceGaugeRun(GroupingKey key, ProcessMatch match, boolean hasLevels) {
-        long sender = match.sent().has(ExportingProcess.Trait.UNIQUE)
+    GaugeRun advanceGaugeRun(GroupingKey key, ProcessMatch match, boolean hasGauges) {
+        long sender = match.exporter().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
                 : match.process().resource();
-        SendersDelta.Open row = senders.notes(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
-        byte[] known = row.get(GAUGE_RUN);
+        SendersDelta.MutableRow row = senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
+        byte[] encoded = row.get(GAUGE_RUN);
         GaugeRun run =
-                known == null ? GaugeRun.begunBy(match) : GaugeRun.decode(known).after(match, hasLevels);
+                encoded == null ? GaugeRun.fromFirstExport(match) : GaugeRun.decode(encoded).withExport(match, hasGauges);
         row.put(GAUGE_RUN, run.encode());
         // Opening a row renews it, which protects it from eviction while the run lasts.
-        senders.notes(Hash64.mix(run.owner().run(), OWNERS), 0);
-        if (!hasLevels) { // it may be a concurrent process with the same name
-            senders.notes(Hash64.mix(match.process().run(), OWNERS), 0);
+        senders.openMetadataRow(Hash64.mix(run.owner().run(), OWNERS), 0);
+        if (!hasGauges) { // it may be a concurrent process with the same name
+            senders.openMetadataRow(Hash64.mix(match.process().runSequence(), OWNERS), 0);
         }
-        senders.notes(idOfGauges(key), 0);
+        senders.openMetadataRow(gaugeWritesRowId(key), 0);
         return run;
     }
 
@@ -210,13 +210,13 @@ final class ProcessTables {
     }
 
     /** Returns the ID of the {@link GaugeContribution} for one series of one process. */
-    static long partId(GaugeRun.Owner owner, DataPointKey place) {
-        return Hash64.mix(owner.id(), place.series());
+    static long contributionId(GaugeRun.Owner owner, DataPointKey pointKey) {
+        return Hash64.mix(owner.id(), pointKey.seriesHash());
     }
 
     /** Returns the contributions to a gauge sum, most recently written first. */
-    List<GaugeContribution> parts(String name, List<Label> labels) {
-        SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
+    List<GaugeContribution> readContributions(String name, List<Label> labels) {
+        SendersDelta.MutableRow row = senders.openMetadataRow(gaugeSumRowId(name, labels), 0);
         return GaugeContribution.decode(row.get(VALUE), row.get(OWNERS));
     }
 
@@ -224,19 +224,19 @@ final class ProcessTables {
      * Reads a gauge sum's contributions, without their run IDs, from an immutable sender table. Returns empty if the
      * series is not a gauge sum.
      */
-    static Optional<List<GaugeContribution>> partsIn(Senders all, String name, List<Label> labels) {
-        return valueIn(all, idOfSum(name, labels), VALUE).map(parts -> GaugeContribution.decode(parts, null));
+    static Optional<List<GaugeContribution>> findContributions(Senders senderTable, String name, List<Label> labels) {
+        return findValue(senderTable, gaugeSumRowId(name, labels), VALUE).map(contributions -> GaugeContribution.decode(contributions, null));
     }
 
-    void putParts(String name, List<Label> labels, List<GaugeContribution> parts, boolean withRuns) {
-        SendersDelta.Open row = senders.notes(idOfSum(name, labels), 0);
-        row.put(VALUE, GaugeContribution.encode(parts));
+    void putContributions(String name, List<Label> labels, List<GaugeContribution> contributions, boolean withRuns) {
+        SendersDelta.MutableRow row = senders.openMetadataRow(gaugeSumRowId(name, labels), 0);
+        row.put(VALUE, GaugeContribution.encode(contributions));
         if (withRuns) {
-            row.put(OWNERS, GaugeContribution.encodeRuns(parts));
+            row.put(OWNERS, GaugeContribution.encodeRunIds(contributions));
         }
     }
 
-    private static long idOfSum(String name, List<Label> labels) {
+    private static long gaugeSumRowId(String name, List<Label> labels) {
         long id = Hash64.of(name);
         for (Label label : labels) {
             id = Hash64.mix(Hash64.mix(id, Hash64.of(label.name())), Hash64.of(label.value()));

@@ -13,18 +13,18 @@ import java.util.function.LongUnaryOperator;
 public final class ProcessTimestamps {
     private ProcessTimestamps() {}
 
-    public static Sender mapped(Sender row, LongUnaryOperator map) {
+    public static Sender mapClusterTimes(Sender row, LongUnaryOperator mapper) {
         SortedMap<Long, byte[]> changed = new TreeMap<>();
         byte[] value = row.values().get(ProcessTables.VALUE);
         if (value != null) {
-            changed.put(ProcessTables.VALUE, mapped(value, map));
+            changed.put(ProcessTables.VALUE, mapClusterTimes(value, mapper));
         }
         return new Sender(
                 row.id(),
-                row.share(),
+                row.partition(),
                 row.startNanos(),
-                map.applyAsLong(row.seenNanos()),
-                row.hasReturned(),
+                mapper.applyAsLong(row.seenNanos()),
+                row.mayHaveBeenEvicted(),
                 row.values().with(changed));
     }
 
@@ -33,14 +33,14 @@ public final class ProcessTimestamps {
      * process has an odd length. A {@link LastStreamStart} may be mistaken for a gauge contribution, which at worst
      * affects a warning.
      */
-    private static byte[] mapped(byte[] value, LongUnaryOperator map) {
+    private static byte[] mapClusterTimes(byte[] value, LongUnaryOperator mapper) {
         if (value.length % GaugeContribution.BYTES == 0) {
             return GaugeContribution.encode(GaugeContribution.decode(value, null).stream()
-                    .map(part -> part.at(map.applyAsLong(part.timeNanos())))
+                    .map(contribution -> contribution.withTime(mapper.applyAsLong(contribution.timeNanos())))
                     .toList());
         }
         return value.length % 2 == 0
                 ? value
-                : KnownProcess.decode(value).withClusterTimes(map).encode();
+                : KnownProcess.decode(value).withClusterTimes(mapper).encode();
     }
 }

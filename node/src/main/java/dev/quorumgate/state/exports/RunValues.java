@@ -26,30 +26,30 @@ record RunValues(ProcessTables tables, KnownProcess process, List<FailureConditi
      */
     void add(KeyedPoints points, Temporality temporality) {
         MetricFamily family = points.family();
-        boolean grows = family.type() != MetricType.GAUGE;
+        boolean isMonotonic = family.type() != MetricType.GAUGE;
         for (FailureCondition condition : conditions) {
-            if (!condition.isAbout(family.metadata())) {
+            if (!condition.appliesTo(family.metadata())) {
                 continue;
             }
             ConditionValues before = valuesOf(condition);
-            work.accept(condition.stepsToMatch(family));
-            SortedMap<Long, ConditionValues.Value> changed = new TreeMap<>();
+            work.accept(condition.workToMatch(family));
+            SortedMap<Long, ConditionValues.SeriesValue> changed = new TreeMap<>();
             MetricCursor point = family.cursor();
             for (int i = 0; point.nextMetric(); i++) {
-                long series = points.places().get(i).series();
-                OptionalDouble sent = condition.valueAt(point);
-                if (sent.isPresent() && !Arrays.equals(point.value(), ExportedFamily.noValue())) {
-                    ConditionValues.Value known = changed.get(series);
-                    double old = known == null ? before.of(series) : known.value();
+                long series = points.keys().get(i).seriesHash();
+                OptionalDouble sent = condition.readValueIfSelected(point);
+                if (sent.isPresent() && !Arrays.equals(point.value(), ExportedFamily.staleMarker())) {
+                    ConditionValues.SeriesValue pending = changed.get(series);
+                    double old = pending == null ? before.valueOrZero(series) : pending.value();
                     double value = switch (temporality) {
                         case CURRENT -> sent.getAsDouble();
                         case DELTA -> old + sent.getAsDouble();
                         case CUMULATIVE -> Math.max(old, sent.getAsDouble());
                     };
-                    changed.put(series, new ConditionValues.Value(value, grows));
+                    changed.put(series, new ConditionValues.SeriesValue(value, isMonotonic));
                 }
             }
-            tables.conditionValues(process).put(condition, before.with(changed));
+            tables.openConditionValues(process).put(condition, before.with(changed));
         }
     }
 
@@ -57,30 +57,30 @@ record RunValues(ProcessTables tables, KnownProcess process, List<FailureConditi
      * Evaluates the failure conditions, and returns the run's result so far. A count that is too low is not yet a
      * failure, because it may still increase.
      */
-    Run run(long nowNanos, String source, boolean judgesUnsentCounters) {
+    Run evaluateRun(long nowNanos, String source, boolean treatsUnsentAsZero) {
         long start = process.runStartNanos() == nowNanos ? 0 : process.runStartNanos();
-        Run run = new Run(Run.Kind.EXPORTED, nowNanos, start, process.run(), 0, "", source);
+        Run run = new Run(Run.Kind.EXPORTED, nowNanos, start, process.runSequence(), 0, "", source);
         for (FailureCondition condition : conditions) {
             ConditionValues values = valuesOf(condition);
             // An SDK sends no point for a counter that was never increased.
-            if (judgesUnsentCounters
+            if (treatsUnsentAsZero
                     && values.size() == 0
                     && !run.isFailure()
-                    && condition.namesACounter()
+                    && condition.hasCounterName()
                     && condition.isMetBy(0)) {
                 run = new Run(
-                        Run.Kind.EXPORTED_TOO_LITTLE, nowNanos, start, process.run(), 0, condition.text(), source);
+                        Run.Kind.EXPORTED_TOO_LITTLE, nowNanos, start, process.runSequence(), 0, condition.text(), source);
             }
             for (int i = 0; i < values.size() && run.kind() != Run.Kind.EXPORTED_FAILURE; i++) {
-                double value = values.at(i).value();
+                double value = values.valueAt(i).value();
                 if (condition.isMetBy(value)) {
                     run = new Run(
-                            values.at(i).grows() && condition.mayEndAbove(value)
+                            values.valueAt(i).isMonotonic() && condition.canClearByIncreasing(value)
                                     ? Run.Kind.EXPORTED_TOO_LITTLE
                                     : Run.Kind.EXPORTED_FAILURE,
                             nowNanos,
                             start,
-                            process.run(),
+                            process.runSequence(),
                             value,
                             condition.text(),
                             source);
@@ -91,6 +91,6 @@ record RunValues(ProcessTables tables, KnownProcess process, List<FailureConditi
     }
 
     private ConditionValues valuesOf(FailureCondition condition) {
-        return tables.conditionValues(process).get(condition).orElse(ConditionValues.NONE);
+        return tables.openConditionValues(process).get(condition).orElse(ConditionValues.NONE);
     }
 }

@@ -40,28 +40,28 @@ public final class BackupImportExecutor {
     private final EntryContext entry;
     private final Caller caller;
     private final Command.Push push;
-    private final Command.Times times;
+    private final Command.ImportMetadata times;
     private final GroupBackupState saved;
 
     /**
      * False in format 8, which ignores ping settings, hosts and run intervals, and stores a group tombstone as an
      * ordinary group.
      */
-    private final boolean isWhole;
+    private final boolean restoresFullState;
 
     public BackupImportExecutor(EntryContext entry, Caller caller, Command.Push push) {
         this.entry = entry;
         this.caller = caller;
         this.push = push;
         this.times = push.imported().orElseThrow();
-        this.saved = times.saved().orElseThrow();
-        this.isWhole = entry.format().mergesOnUndo();
+        this.saved = times.backupState().orElseThrow();
+        this.restoresFullState = entry.format().mergesOnUndo();
     }
 
     public Outcome apply() {
-        Optional<String> tooLong = entry.groups().tooLong(push.key());
-        if (tooLong.isPresent()) {
-            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, tooLong.get(), 0);
+        Optional<String> keyLengthError = entry.groups().checkKeyLength(push.key());
+        if (keyLengthError.isPresent()) {
+            return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, keyLengthError.get(), 0);
         }
         if (saved.savedAtNanos() > entry.timeNanos()) {
             // Later pushes would look older than the backup.
@@ -71,8 +71,8 @@ public final class BackupImportExecutor {
                             + ", which is later than the clock of this cluster; import it after that time, or use 'backup restore'",
                     0);
         }
-        Group group = group();
-        boolean isStored = !(isWhole && saved.isGone())
+        Group group = buildGroup();
+        boolean isStored = !(restoresFullState && saved.isTombstone())
                 || entry.groups().groupOrEmpty(push.key(), 0).wasPushed();
         Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
         if (isStored) {
@@ -81,60 +81,60 @@ public final class BackupImportExecutor {
                     new RestorableGroup(
                             RestorableGroup.Source.BACKUP,
                             group,
-                            metrics(),
-                            runGauges(),
+                            buildPushedFamilies(),
+                            buildRunGauges(),
                             saved.savedAtNanos(),
                             saved.oldestPushNanos()),
                     caller.sequence());
             Refusal refusal = merge.apply(push.checked(), push.limits());
             if (refusal != null) {
-                return refusal.ofPushAt(0);
+                return refusal.toOutcome(0);
             }
             effects.addAll(merge.effects());
         }
-        if (isWhole && putBack(group, isStored)) {
+        if (restoresFullState && restoreRunsAndSettings(group, isStored)) {
             effects.add(BackupEffect.RUNS);
         }
         return new Outcome.Accepted(0, Optional.of(new Hint.FromBackup(effects)));
     }
 
     /** Restores the group's tombstone and the job's ping settings, and returns whether either was added. */
-    private boolean putBack(Group group, boolean isStored) {
+    private boolean restoreRunsAndSettings(Group group, boolean isStored) {
         HistoryDelta history = entry.history();
         String job = push.key().job();
-        boolean hadSettings = history.ledgers().of(job).description().isPresent();
-        boolean hadRuns = history.gone(push.key()) != null;
-        DeletedGroup.Place place = group.lastRunNanos() == 0 && group.runs().isEmpty()
-                ? DeletedGroup.Place.NOWHERE
-                : saved.isExpired() ? DeletedGroup.Place.EXPIRED : DeletedGroup.Place.DELETED;
-        Optional<JobRunCounters.Description> ofJob = saved.settingsOfJob()
-                .map(known -> new JobRunCounters.Description(
-                        known.settings(), push.key(), known.source(), known.sinceNanos()));
+        boolean hadSettings = history.runCounters().forJob(job).jobWideSettings().isPresent();
+        boolean hadRuns = history.findTombstone(push.key()) != null;
+        DeletedGroup.RunLocation location = group.lastRunNanos() == 0 && group.runs().isEmpty()
+                ? DeletedGroup.RunLocation.NOWHERE
+                : saved.isExpired() ? DeletedGroup.RunLocation.EXPIRED : DeletedGroup.RunLocation.DELETED;
+        Optional<JobRunCounters.JobWideSettings> jobSettings = saved.jobSettings()
+                .map(savedSettings -> new JobRunCounters.JobWideSettings(
+                        savedSettings.settings(), push.key(), savedSettings.source(), savedSettings.sinceNanos()));
         new RunHistoryRestorer(history)
-                .putBack(group, new DeletedGroup.Remains(place, Optional.empty(), ofJob), isStored);
-        return (ofJob.isPresent() && !hadSettings) || (!hadRuns && history.gone(push.key()) != null);
+                .restore(group, new DeletedGroup.UndoState(location, Optional.empty(), jobSettings), isStored);
+        return (jobSettings.isPresent() && !hadSettings) || (!hadRuns && history.findTombstone(push.key()) != null);
     }
 
-    private Group group() {
+    private Group buildGroup() {
         GroupingKey key = push.key();
-        Group.Builder group = Group.empty(saved.isRenamed() ? Totals.twinOf(key) : key, caller.sequence()).toBuilder()
+        Group.Builder group = Group.empty(saved.isRenamed() ? Totals.withDefaultInstance(key) : key, caller.sequence()).toBuilder()
                 .key(key)
-                .pushed(caller.sequence(), times.pushedAtNanos())
+                .recordPush(caller.sequence(), times.pushedAtNanos())
                 .failure(new Group.Failure(times.failedAtNanos(), saved.failureReason(), saved.failureSource()))
                 .sources(new RecentPushers(saved.replacedBy(), "", 0))
-                .runs(runs());
-        if (isWhole) {
-            saved.pace()
-                    .ifPresent(pace -> group.pace(new RunIntervals(
-                            pace.firstNanos(), pace.lastNanos(), pace.pauseSeconds(), pace.earlierPauseSeconds(), 0)));
+                .runs(buildRunHistory());
+        if (restoresFullState) {
+            saved.runIntervals()
+                    .ifPresent(intervals -> group.runIntervals(new RunIntervals(
+                            intervals.firstNanos(), intervals.lastNanos(), intervals.gapSeconds(), intervals.earlierGapSeconds(), 0)));
         }
-        return (saved.isExpired() ? group.expired() : group)
+        return (saved.isExpired() ? group.markExpired() : group)
                 .hasExports(saved.hasExports())
                 .build();
     }
 
-    private RunHistory runs() {
-        List<Run> all = saved.runs().stream()
+    private RunHistory buildRunHistory() {
+        List<Run> savedRuns = saved.runs().stream()
                 .flatMap(run -> Run.Kind.of(run.kind())
                         .map(kind -> new Run(
                                 kind,
@@ -144,37 +144,37 @@ public final class BackupImportExecutor {
                                 run.value(),
                                 run.detail(),
                                 run.source(),
-                                isWhole ? run.host() : ""))
+                                restoresFullState ? run.host() : ""))
                         .stream())
                 .toList();
         return new RunHistory(
                 new PingHistory(
-                        all.stream().filter(Run::isPing).toList(),
+                        savedRuns.stream().filter(Run::isPing).toList(),
                         List.of(),
                         "",
-                        Utf16.tail(saved.output(), PingHistory.OUTPUT_LENGTH_MAX)),
-                all.stream().filter(run -> !run.isPing() && !run.isOfProcess()).toList(),
+                        Utf16.lastChars(saved.output(), PingHistory.OUTPUT_LENGTH_MAX)),
+                savedRuns.stream().filter(run -> !run.isPing() && !run.isExport()).toList(),
                 Optional.empty(),
-                new ProcessHistory(all.stream().filter(Run::isOfProcess).toList()),
+                new ProcessHistory(savedRuns.stream().filter(Run::isExport).toList()),
                 List.of(),
-                saved.stated()
-                        .filter(any -> isWhole)
-                        .map(known -> new PingSettings(
-                                known.settings(), known.source(), known.sinceNanos(), known.latestNanos())));
+                saved.pingSettings()
+                        .filter(any -> restoresFullState)
+                        .map(savedSettings -> new PingSettings(
+                                savedSettings.settings(), savedSettings.source(), savedSettings.sinceNanos(), savedSettings.latestNanos())));
     }
 
-    private List<GroupFamily> metrics() {
-        return push.families().stream().map(this::asSaved).toList();
+    private List<GroupFamily> buildPushedFamilies() {
+        return push.families().stream().map(this::toGroupFamily).toList();
     }
 
-    private List<GroupFamily> runGauges() {
+    private List<GroupFamily> buildRunGauges() {
         return Stream.of(RunFamilies.values())
                 .flatMap(gauge -> Stream.ofNullable(saved.runGauges().get(gauge.metricName()))
-                        .map(value -> asSaved(gauge.of(push.key(), value))))
+                        .map(value -> toGroupFamily(gauge.createGauge(push.key(), value))))
                 .toList();
     }
 
-    private GroupFamily asSaved(MetricFamily family) {
+    private GroupFamily toGroupFamily(MetricFamily family) {
         return new GroupFamily(
                 family, caller.sequence(), saved.familyTimes().getOrDefault(family.name(), times.pushedAtNanos()), 0);
     }

@@ -34,33 +34,33 @@ public final class Format8Restore {
 
     public Outcome apply() {
         return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> {
-            String obstacle = restore(key, sequence);
-            return obstacle == null ? RestoreLoop.restored() : RestoreLoop.skipped(key, obstacle);
+            String skipReason = tryRestoreGroup(key, sequence);
+            return skipReason == null ? RestoreLoop.restoredOutcome() : RestoreLoop.skippedOutcome(key, skipReason);
         });
     }
 
     /** Restores one group, and returns null on success or the reason why the group was skipped. */
-    private @Nullable String restore(GroupingKey key, long sequence) {
-        DeletedGroup deleted = entry.trash().group(key);
+    private @Nullable String tryRestoreGroup(GroupingKey key, long sequence) {
+        DeletedGroup deleted = entry.trash().findGroup(key);
         if (deleted == null) {
             return "it is not in the trash";
         }
-        GroupingKey present = delta.presentKey(key);
-        GroupingKey target = wasPushed(present)
-                ? present
+        GroupingKey current = delta.resolveKey(key);
+        GroupingKey target = wasPushed(current)
+                ? current
                 : entry.totals()
-                        .fitKey(
-                                present,
+                        .adjustKeyToSeries(
+                                current,
                                 deleted.families().stream()
                                         .map(GroupFamily::family)
                                         .toList());
         if (wasPushed(target)) {
             return "it was pushed again after its deletion";
         }
-        entry.work().excuseEarlierWork();
-        delta.names().limitComparisons(true);
+        entry.workMeter().exemptEarlierWork();
+        delta.nameIndex().limitComparisons(true);
 
-        Refusal refusal = store(deleted.group().toBuilder().key(target).build(), sequence);
+        Refusal refusal = storeGroup(deleted.group().toBuilder().key(target).build(), sequence);
         if (refusal != null) {
             return refusal.reason();
         }
@@ -76,21 +76,21 @@ public final class Format8Restore {
      * Stores a deleted group with its original timestamps, and validates it like a push. Its key may hold at most a
      * failure or expiry record.
      */
-    private @Nullable Refusal store(Group old, long sequence) {
-        Group present = delta.group(old.key());
+    private @Nullable Refusal storeGroup(Group old, long sequence) {
+        Group current = delta.group(old.key());
         Group restored = old.toBuilder()
-                .since(present == null ? sequence : present.since())
-                .pushSequence(entry.format().deletesInSteps() ? sequence : 0)
-                .failure(present == null ? old.failure() : present.failure())
-                .families(GroupFamilies.none())
-                .renewed(delta.rules().renewal())
+                .createdSequence(current == null ? sequence : current.createdSequence())
+                .pushSequence(entry.format().supportsMultiEntryDeletion() ? sequence : 0)
+                .failure(current == null ? old.failure() : current.failure())
+                .families(GroupFamilies.empty())
+                .renewedNanos(delta.rules().renewalTimeNanos())
                 .build();
-        entry.work().spendExcused(old.families().size(), 0);
-        List<GroupFamily> families = old.families().all().stream()
-                .map(held -> held.renewed(delta.renewal()))
+        entry.workMeter().spendExempt(old.families().size(), 0);
+        List<GroupFamily> families = old.families().toList().stream()
+                .map(family -> family.withRenewedNanos(delta.renewalNanos()))
                 .toList();
-        families.forEach(held -> entry.work().allowFor(held.family(), false));
+        families.forEach(family -> entry.workMeter().raiseLimitFor(family.family(), false));
         return new PushCheck(delta, command.checked(), command.limits())
-                .change(old.key(), () -> delta.write(restored, families, List.of(), sequence));
+                .applyOrRollBack(old.key(), () -> delta.write(restored, families, List.of(), sequence));
     }
 }

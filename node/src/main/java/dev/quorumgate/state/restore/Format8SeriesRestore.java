@@ -46,8 +46,8 @@ public final class Format8SeriesRestore {
      */
     private GroupingKey key;
 
-    private long restored;
-    private long skipped;
+    private long restoredCount;
+    private long skippedCount;
 
     public Format8SeriesRestore(EntryContext entry, Caller caller, Command.RestoreSeries command) {
         this.entry = entry;
@@ -55,56 +55,56 @@ public final class Format8SeriesRestore {
         this.delta = entry.groups();
         this.totals = entry.totals();
         this.command = command;
-        this.key = delta.presentKey(command.key());
+        this.key = delta.resolveKey(command.key());
     }
 
     public Outcome apply() {
-        DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
+        DeletedGroup deleted = entry.trash().findDeletedSeries(command.key(), command.deletionId());
         if (deleted == null) {
             return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
         }
         if (!hasGroup()) {
-            return UndoExecutor.NO_GROUP.ofPushAt(0);
+            return UndoExecutor.NO_GROUP.toOutcome(0);
         }
-        GroupFamilies left = deleted.group().families();
-        Deque<String> names = new ArrayDeque<>(left.names());
-        while (!names.isEmpty() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS)) {
-            GroupFamily family = Objects.requireNonNull(left.get(names.element()));
-            GroupFamily present = successorOf(family);
-            SeriesTree series = totals.seriesOf(family);
-            SeriesTree some =
-                    present == null || isReplaced(family, present) ? series : series.first(SERIES_MAX, BYTES_MAX);
-            GroupingKey fitting = totals.fitKey(key, List.of(family.with(some).family()));
-            if (!fitting.equals(key)) {
-                key = fitting;
-                present = successorOf(family);
+        GroupFamilies remaining = deleted.group().families();
+        Deque<String> names = new ArrayDeque<>(remaining.names());
+        while (!names.isEmpty() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS)) {
+            GroupFamily family = Objects.requireNonNull(remaining.get(names.element()));
+            GroupFamily current = findCurrentFamily(family);
+            SeriesTree series = totals.toSeriesTree(family);
+            SeriesTree chunk =
+                    current == null || isReplaced(family, current) ? series : series.limit(SERIES_MAX, BYTES_MAX);
+            GroupingKey adjustedKey = totals.adjustKeyToSeries(key, List.of(family.with(chunk).family()));
+            if (!adjustedKey.equals(key)) {
+                key = adjustedKey;
+                current = findCurrentFamily(family);
             }
-            Refusal refusal = hasGroup() ? restore(family.with(some), present) : UndoExecutor.NO_GROUP;
+            Refusal refusal = hasGroup() ? restoreFamily(family.with(chunk), current) : UndoExecutor.NO_GROUP;
             if (refusal != null) {
-                return refusal.ofPushAt(0);
+                return refusal.toOutcome(0);
             }
-            entry.work().spendExcused(0, left.workToUnpack());
-            left = some.size() == series.size()
-                    ? left.with(List.of(), List.of(names.remove()))
-                    : left.with(List.of(family.with(series.without(some, totals::spend))), List.of());
+            entry.workMeter().spendExempt(0, remaining.workToUnpack());
+            remaining = chunk.size() == series.size()
+                    ? remaining.with(List.of(), List.of(names.remove()))
+                    : remaining.with(List.of(family.with(series.without(chunk, totals::spendWork))), List.of());
         }
         if (names.isEmpty()) {
             entry.trash().remove(deleted);
-            return outcome();
+            return buildOutcome();
         }
-        entry.trash().reduce(deleted.with(left));
-        return new Outcome.Unfinished(command.deletion(), 0, outcome());
+        entry.trash().replaceWithRemainder(deleted.with(remaining));
+        return new Outcome.Unfinished(command.deletionId(), 0, buildOutcome());
     }
 
     private boolean hasGroup() {
         return delta.groupOrEmpty(key, 0).wasPushed();
     }
 
-    private Outcome outcome() {
-        return new Outcome.SeriesChanged(command.deletion(), restored, skipped);
+    private Outcome buildOutcome() {
+        return new Outcome.SeriesChanged(command.deletionId(), restoredCount, skippedCount);
     }
 
-    private Optional<Aggregation> aggregation() {
+    private Optional<Aggregation> findAggregation() {
         return delta.aggregationOfTotals(key);
     }
 
@@ -112,57 +112,57 @@ public final class Format8SeriesRestore {
      * Returns the stored family with the deleted family's name. Returns null if there is none, or if it is an older
      * push that was restored by undoing an earlier deletion.
      */
-    private @Nullable GroupFamily successorOf(GroupFamily deleted) {
-        GroupFamily present = delta.family(key, deleted.name());
-        return present != null
-                        && present.pushedAtNanos() < deleted.pushedAtNanos()
-                        && aggregation().isEmpty()
+    private @Nullable GroupFamily findCurrentFamily(GroupFamily deleted) {
+        GroupFamily current = delta.family(key, deleted.name());
+        return current != null
+                        && current.pushedAtNanos() < deleted.pushedAtNanos()
+                        && findAggregation().isEmpty()
                 ? null
-                : present;
+                : current;
     }
 
-    private boolean isReplaced(GroupFamily deleted, GroupFamily present) {
-        return aggregation().isEmpty()
-                && (present.pushedAtNanos() != deleted.pushedAtNanos()
-                        || present.metadata().type() != deleted.metadata().type());
+    private boolean isReplaced(GroupFamily deleted, GroupFamily current) {
+        return findAggregation().isEmpty()
+                && (current.pushedAtNanos() != deleted.pushedAtNanos()
+                        || current.metadata().type() != deleted.metadata().type());
     }
 
-    private @Nullable Refusal restore(GroupFamily deleted, @Nullable GroupFamily present) {
-        if (present != null && isReplaced(deleted, present)) {
-            skipped += deleted.metricCount();
+    private @Nullable Refusal restoreFamily(GroupFamily deleted, @Nullable GroupFamily current) {
+        if (current != null && isReplaced(deleted, current)) {
+            skippedCount += deleted.metricCount();
             return null;
         }
         GroupFamily next;
         try {
-            next = totals.compact(present == null ? deleted.renewed(delta.renewal()) : combined(deleted, present));
+            next = totals.compact(current == null ? deleted.withRenewedNanos(delta.renewalNanos()) : mergeFamilies(deleted, current));
         } catch (NotAddableException e) {
-            return Refusal.because(e);
+            return Refusal.from(e);
         }
-        restored += deleted.metricCount();
+        restoredCount += deleted.metricCount();
         Group group = Objects.requireNonNull(delta.group(key));
         return new PushCheck(delta, command.checked(), command.limits())
-                .change(key, () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
+                .applyOrRollBack(key, () -> delta.write(group, List.of(next), List.of(), caller.sequence()));
     }
 
     /**
      * Merges deleted series into the current family. The current series are newer, so they are applied as a push on top
      * of the deleted series.
      */
-    private GroupFamily combined(GroupFamily deleted, GroupFamily present) throws NotAddableException {
-        MetricFamily old = deleted.family().joined();
-        SeriesTree series = totals.seriesOf(present);
-        MetricFamily since =
-                series.among(old, totals::spend).family(present.metadata()).joined();
-        Optional<Aggregation> aggregation = aggregation();
+    private GroupFamily mergeFamilies(GroupFamily deleted, GroupFamily current) throws NotAddableException {
+        MetricFamily old = deleted.family().mergeChunks();
+        SeriesTree series = totals.toSeriesTree(current);
+        MetricFamily newerSeries =
+                series.intersect(old, totals::spendWork).asFamily(current.metadata()).mergeChunks();
+        Optional<Aggregation> aggregation = findAggregation();
         MetricFamily sum = aggregation.isPresent()
-                ? Increment.of(since, aggregation.get())
-                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals.leniency(), totals::spend)
+                ? Increment.of(newerSeries, aggregation.get())
+                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals.bucketMergePolicy(), totals::spendWork)
                 : old;
         return new GroupFamily(
                 sum.metadata(),
-                series.with(totals.renewed(sum), totals::spend),
+                series.with(totals.toRenewedSeries(sum), totals::spendWork),
                 0,
-                present.pushedAtNanos(),
-                present.renewedNanos());
+                current.pushedAtNanos(),
+                current.renewedNanos());
     }
 }

@@ -53,21 +53,21 @@ final class GroupMerge {
     private final EntryContext entry;
     private final GroupsDelta delta;
     private final Totals totals;
-    private final RestorableGroup earlier;
-    private final Group old;
+    private final RestorableGroup restorable;
+    private final Group savedGroup;
     private final long sequence;
 
     private final Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
     private final SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
-    private TrashOverlap trash = TrashOverlap.NONE;
-    private long replacedSeries;
+    private TrashOverlap trashOverlap = TrashOverlap.NONE;
+    private long replacedSeriesCount;
 
-    GroupMerge(EntryContext entry, RestorableGroup earlier, long sequence) {
+    GroupMerge(EntryContext entry, RestorableGroup restorable, long sequence) {
         this.entry = entry;
         this.delta = entry.groups();
         this.totals = entry.totals();
-        this.earlier = earlier;
-        this.old = earlier.group();
+        this.restorable = restorable;
+        this.savedGroup = restorable.group();
         this.sequence = sequence;
     }
 
@@ -76,8 +76,8 @@ final class GroupMerge {
     }
 
     /** Returns the number of series that were not restored, because a newer push replaced their metric. */
-    long replacedSeries() {
-        return replacedSeries;
+    long replacedSeriesCount() {
+        return replacedSeriesCount;
     }
 
     /**
@@ -85,75 +85,75 @@ final class GroupMerge {
      * returns the reason.
      */
     @Nullable
-    Refusal apply(boolean checked, StoreLimits limits) {
+    Refusal apply(boolean checksConsistency, StoreLimits limits) {
         GroupsDelta.Savepoint groupsBefore = delta.savepoint();
         History historyBefore = entry.history().savepoint();
         Refusal refusal;
         try {
-            refusal = merge(checked, limits);
+            refusal = merge(checksConsistency, limits);
         } catch (NotAddableException e) {
-            refusal = Refusal.because(e);
+            refusal = Refusal.from(e);
         }
         if (refusal != null) {
-            delta.restore(groupsBefore);
-            entry.history().restore(historyBefore);
+            delta.rollBackTo(groupsBefore);
+            entry.history().rollBackTo(historyBefore);
         }
         return refusal;
     }
 
-    private @Nullable Refusal merge(boolean checked, StoreLimits limits) throws NotAddableException {
+    private @Nullable Refusal merge(boolean checksConsistency, StoreLimits limits) throws NotAddableException {
         // drop_labels applies to pushes, and leaves stored series as they are.
-        Optional<Aggregation> aggregation = delta.aggregationOfTotals(old.key()).map(Aggregation::keepingLabels);
-        Group present = target(aggregation);
-        entry.work()
-                .spendExcused(
-                        present.families().size() + old.runs().count(),
-                        present.families().workToUnpack());
-        if (earlier.isBackup()) {
-            trash = TrashOverlap.of(entry, present.key());
+        Optional<Aggregation> aggregation = delta.aggregationOfTotals(savedGroup.key()).map(Aggregation::withNoDroppedLabels);
+        Group current = resolveTargetGroup(aggregation);
+        entry.workMeter()
+                .spendExempt(
+                        current.families().size() + savedGroup.runs().runCount(),
+                        current.families().workToUnpack());
+        if (restorable.isBackup()) {
+            trashOverlap = TrashOverlap.of(entry, current.key());
         }
-        boolean isPushedSince = isPushedSince(present);
-        boolean usesPut = aggregation.isEmpty() && usesPut(present);
-        for (GroupFamily family : earlier.metrics()) {
+        boolean hasNewerPush = hasNewerPush(current);
+        boolean usesPut = aggregation.isEmpty() && usesPut(current);
+        for (GroupFamily family : restorable.metrics()) {
             if (family.metricCount() == 0) {
                 continue;
             }
-            entry.work().allowFor(family.family(), true);
+            entry.workMeter().raiseLimitFor(family.family(), true);
             if (aggregation.isPresent()) {
-                mergeTotals(present, family, aggregation.get());
-            } else if (isPushedSince && (usesPut || (present.isExpired() && !old.hasExports()))) {
-                leaveOut(family);
+                mergeTotals(current, family, aggregation.get());
+            } else if (hasNewerPush && (usesPut || (current.isExpired() && !savedGroup.hasExports()))) {
+                skipReplacedFamily(family);
             } else {
-                mergePlain(present, family);
+                mergeUnaggregatedFamily(current, family);
             }
         }
-        if (earlier.source() == RestorableGroup.Source.DELETED_SERIES) {
-            return written.isEmpty() ? null : write(present, present, List.of(), checked, limits);
+        if (restorable.source() == RestorableGroup.Source.DELETED_SERIES) {
+            return written.isEmpty() ? null : validateAndWrite(current, current, List.of(), checksConsistency, limits);
         }
-        List<String> removed = usesPut && !isPushedSince ? replacedInBackup(present) : List.of();
-        if (delta.group(present.key()) == null || present.pushTimeNanos() < old.pushTimeNanos() || !removed.isEmpty()) {
+        List<String> removed = usesPut && !hasNewerPush ? findNamesRemovedByPut(current) : List.of();
+        if (delta.group(current.key()) == null || current.pushTimeNanos() < savedGroup.pushTimeNanos() || !removed.isEmpty()) {
             effects.add(BackupEffect.STORED);
         }
-        Group withRuns = withRuns(present, isPushedSince);
-        if (!present.isExpired() || !isPushedSince) {
-            mergeRunGauges(present);
+        Group merged = mergeRunHistory(current, hasNewerPush);
+        if (!current.isExpired() || !hasNewerPush) {
+            mergeRunGauges(current);
         }
         boolean hasChanged =
                 !written.isEmpty() || effects.contains(BackupEffect.STORED) || effects.contains(BackupEffect.RUNS);
-        return hasChanged ? write(present, withTimes(withRuns), removed, checked, limits) : null;
+        return hasChanged ? validateAndWrite(current, mergeGroupMetadata(merged), removed, checksConsistency, limits) : null;
     }
 
-    private Group target(Optional<Aggregation> aggregation) {
+    private Group resolveTargetGroup(Optional<Aggregation> aggregation) {
         GroupingKey key =
-                aggregation.map(rule -> totals.keyFor(old.key(), rule)).orElseGet(() -> delta.presentKey(old.key()));
+                aggregation.map(rule -> totals.resolveTotalsKey(savedGroup.key(), rule)).orElseGet(() -> delta.resolveKey(savedGroup.key()));
         // An import has already added the grouping labels to its families.
-        if (aggregation.isPresent() || !earlier.isBackup()) {
-            key = totals.fitKey(key, earlier.families());
+        if (aggregation.isPresent() || !restorable.isBackup()) {
+            key = totals.adjustKeyToSeries(key, restorable.families());
         }
         boolean isRenamed =
-                old.isRenamed() || (!earlier.isBackup() && old.key().has("instance") && !key.has("instance"));
+                savedGroup.isRenamed() || (!restorable.isBackup() && savedGroup.key().hasLabel("instance") && !key.hasLabel("instance"));
         return delta.group(key) == null && isRenamed
-                ? Group.empty(Totals.twinOf(key), sequence).toBuilder().key(key).build()
+                ? Group.empty(Totals.withDefaultInstance(key), sequence).toBuilder().key(key).build()
                 : delta.groupOrEmpty(key, sequence);
     }
 
@@ -161,21 +161,21 @@ final class GroupMerge {
      * Returns whether metrics were pushed after the saved state. The push time alone does not show this, because a ping
      * also advances it.
      */
-    private boolean isPushedSince(Group present) {
-        return present.pushTimeNanos() > old.pushTimeNanos()
-                && (present.isExpired()
-                        || present.runs().pings().ended().isEmpty()
-                        || pushedFamilies(present).anyMatch(family -> family.pushedAtNanos() > old.pushTimeNanos()));
+    private boolean hasNewerPush(Group current) {
+        return current.pushTimeNanos() > savedGroup.pushTimeNanos()
+                && (current.isExpired()
+                        || current.runs().pings().finishedRuns().isEmpty()
+                        || pushedFamilies(current).anyMatch(family -> family.pushedAtNanos() > savedGroup.pushTimeNanos()));
     }
 
     /**
      * Returns whether the group is pushed with PUT. A group records only whether it ever received a PUT, but in a
      * recreated group, any PUT came after the deletion.
      */
-    private boolean usesPut(Group present) {
-        return switch (earlier.source()) {
-            case BACKUP -> !old.sources().last().isEmpty();
-            case DELETED_GROUP -> !present.sources().last().isEmpty();
+    private boolean usesPut(Group current) {
+        return switch (restorable.source()) {
+            case BACKUP -> !savedGroup.sources().lastHost().isEmpty();
+            case DELETED_GROUP -> !current.sources().lastHost().isEmpty();
             case DELETED_SERIES -> false;
         };
     }
@@ -184,31 +184,31 @@ final class GroupMerge {
      * Returns the names of the current families that a PUT had already removed when the backup was taken. They were
      * imported from an older backup.
      */
-    private List<String> replacedInBackup(Group present) {
-        return pushedFamilies(present)
-                .filter(family -> family.pushedAtNanos() < notAfterNow(earlier.oldestPushNanos())
+    private List<String> findNamesRemovedByPut(Group current) {
+        return pushedFamilies(current)
+                .filter(family -> family.pushedAtNanos() < clampToEntryTime(restorable.oldestPushNanos())
                         && !written.containsKey(family.name()))
                 .map(GroupFamily::name)
                 .toList();
     }
 
     private static Stream<GroupFamily> pushedFamilies(Group group) {
-        return group.families().all().stream().filter(family -> !RunFamilies.has(family.name()));
+        return group.families().toList().stream().filter(family -> !RunFamilies.isRunFamily(family.name()));
     }
 
-    private void mergePlain(Group group, GroupFamily saved) {
-        GroupFamily present = group.families().get(saved.name());
-        if (present != null && present.pushedAtNanos() > saved.pushedAtNanos()) {
-            leaveOut(saved);
-        } else if (present == null
-                || present.pushedAtNanos() < saved.pushedAtNanos()
-                || present.metadata().type() != saved.metadata().type()) {
-            store(saved);
+    private void mergeUnaggregatedFamily(Group group, GroupFamily saved) {
+        GroupFamily current = group.families().get(saved.name());
+        if (current != null && current.pushedAtNanos() > saved.pushedAtNanos()) {
+            skipReplacedFamily(saved);
+        } else if (current == null
+                || current.pushedAtNanos() < saved.pushedAtNanos()
+                || current.metadata().type() != saved.metadata().type()) {
+            restoreFamily(saved);
         } else {
             // Both are from the same push. Series are missing if they were deleted, or if the family arrives in chunks.
-            SeriesTree series = totals.seriesOf(present);
-            if (series.among(saved.family(), totals::spend).size() < saved.metricCount()) {
-                overlay(present, series, saved.family(), saved.pushedAtNanos());
+            SeriesTree series = totals.toSeriesTree(current);
+            if (series.intersect(saved.family(), totals::spendWork).size() < saved.metricCount()) {
+                overwriteSeries(current, series, saved.family(), saved.pushedAtNanos());
                 effects.add(BackupEffect.STORED);
             }
         }
@@ -220,7 +220,7 @@ final class GroupMerge {
      */
     private GroupFamily withoutEmptyLabels(GroupFamily saved, Aggregation aggregation) throws NotAddableException {
         MetricFamily family = saved.family();
-        Increment relabelled = Increments.relabelled(Increment.of(family, aggregation), aggregation, totals::spend);
+        Increment relabelled = Increments.relabelForTotals(Increment.of(family, aggregation), aggregation, totals::spendWork);
         return relabelled.family().equals(family)
                 ? saved
                 : new GroupFamily(
@@ -228,8 +228,8 @@ final class GroupMerge {
                                 MetricFamily.empty(family.metadata()),
                                 Increment.Origin.TOTALS,
                                 saved.pushedAtNanos(),
-                                totals.leniency(),
-                                totals::spend),
+                                totals.bucketMergePolicy(),
+                                totals::spendWork),
                         sequence,
                         saved.pushedAtNanos(),
                         0);
@@ -237,43 +237,43 @@ final class GroupMerge {
 
     private void mergeTotals(Group group, GroupFamily original, Aggregation aggregation) throws NotAddableException {
         GroupFamily saved = withoutEmptyLabels(original, aggregation);
-        GroupFamily present = group.families().get(saved.name());
-        if (present == null) {
-            store(saved);
+        GroupFamily current = group.families().get(saved.name());
+        if (current == null) {
+            restoreFamily(saved);
             return;
         }
-        MetricFamily family = asTypeOf(present, saved.family().joined());
-        if (!present.metadata().type().fits(family.type())) {
-            leaveOut(saved); // the metric was recreated with another type
+        MetricFamily family = convertToCurrentType(current, saved.family().mergeChunks());
+        if (!current.metadata().type().isCompatibleWith(family.type())) {
+            skipReplacedFamily(saved); // the metric was recreated with another type
             return;
         }
-        Increment byRule = Increment.of(family, aggregation);
+        Increment ruleIncrement = Increment.of(family, aggregation);
         GaugeMode mode = entry.format().mergesOnUndo()
-                ? new ExportedGauges(entry.history().senders()).modeOf(group.key(), present.family(), byRule.mode())
-                : byRule.mode();
-        if (mode.removesSeries() && byRule.replacesAll(present.family())) {
-            mergePlain(group, saved);
+                ? new ExportedGauges(entry.history().senders()).resolveMergeMode(group.key(), current.family(), ruleIncrement.mode())
+                : ruleIncrement.mode();
+        if (mode.removesMissingSeries() && ruleIncrement.replacesAllSeries(current.family())) {
+            mergeUnaggregatedFamily(group, saved);
             return;
         }
         MetricType type =
-                family.type() == MetricType.UNTYPED ? present.metadata().type() : family.type();
-        SeriesTree series = totals.seriesOf(present);
-        MetricFamily shared =
-                series.among(family, totals::spend).family(present.metadata()).joined();
-        totals.spend(SERIES_STEPS * family.metricCount() + (family.byteCount() + shared.byteCount()) / 4);
-        long savedAtNanos = switch (earlier.source()) {
+                family.type() == MetricType.UNTYPED ? current.metadata().type() : family.type();
+        SeriesTree series = totals.toSeriesTree(current);
+        MetricFamily overlapping =
+                series.intersect(family, totals::spendWork).asFamily(current.metadata()).mergeChunks();
+        totals.spendWork(SERIES_STEPS * family.metricCount() + (family.byteCount() + overlapping.byteCount()) / 4);
+        long savedAtNanos = switch (restorable.source()) {
             // Series with empty labels may have been merged into a total of any age, so they are never added.
-            case BACKUP -> saved.equals(original) ? earlier.savedAtNanos() : Long.MAX_VALUE;
-            case DELETED_GROUP -> earlier.savedAtNanos();
+            case BACKUP -> saved.equals(original) ? restorable.savedAtNanos() : Long.MAX_VALUE;
+            case DELETED_GROUP -> restorable.savedAtNanos();
             // An import removes the series that it restores from the trash, so no current total includes these counts.
             case DELETED_SERIES -> 0;
         };
-        RestoredTotalsMerger result = RestoredTotalsMerger.combine(
-                family.as(type),
-                shared.as(type),
+        RestoredTotalsMerger result = RestoredTotalsMerger.merge(
+                family.withType(type),
+                overlapping.withType(type),
                 mode,
-                new RestoredTotalsMerger.Age(
-                        savedAtNanos, !earlier.isBackup(), present.pushedAtNanos() > saved.pushedAtNanos()));
+                new RestoredTotalsMerger.SaveContext(
+                        savedAtNanos, !restorable.isBackup(), current.pushedAtNanos() > saved.pushedAtNanos()));
         if (result.hasStored()) {
             effects.add(BackupEffect.STORED);
         }
@@ -285,7 +285,7 @@ final class GroupMerge {
 effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffect);
         }
         if (result.changed().metricCount() > 0) {
-            overlay(present, series, result.changed(), saved.pushedAtNanos());
+            overwriteSeries(current, series, result.changed(), saved.pushedAtNanos());
         }
     }
 
@@ -293,30 +293,30 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
      * Converts a saved summary or histogram to the current family's type. A total switches between the two types when
      * another group uses its name.
      */
-    private MetricFamily asTypeOf(GroupFamily present, MetricFamily saved) throws NotAddableException {
+    private MetricFamily convertToCurrentType(GroupFamily current, MetricFamily saved) throws NotAddableException {
         return entry.format().mergesOnUndo()
-                        && old.hasExports()
+                        && savedGroup.hasExports()
                         && saved.type().hasSumAndCount()
-                        && present.metadata().type() == Distributions.otherType(saved.type())
-                ? Distributions.asTheOther(saved)
+                        && current.metadata().type() == Distributions.convertedType(saved.type())
+                ? Distributions.convertType(saved)
                 : saved;
     }
 
-    private Group withRuns(Group present, boolean isPushedSince) {
-        boolean isWhole = entry.format().mergesOnUndo();
-        RunHistory own = isWhole ? entry.history().runsOf(present) : present.runs();
-        RunHistory runs = RunHistoryMerger.merge(own, old.runs(), earlier.savedAtNanos(), isPushedSince);
-        if (!runs.equals(present.runs())) {
+    private Group mergeRunHistory(Group current, boolean hasNewerPush) {
+        boolean restoresFullState = entry.format().mergesOnUndo();
+        RunHistory currentRuns = restoresFullState ? entry.history().runsOf(current) : current.runs();
+        RunHistory runs = RunHistoryMerger.merge(currentRuns, savedGroup.runs(), restorable.savedAtNanos(), hasNewerPush);
+        if (!runs.equals(current.runs())) {
             effects.add(BackupEffect.RUNS);
         }
-        Group.Builder next = present.toBuilder().runs(runs);
-        if (isWhole) {
-            RunIntervals pace = entry.history().paceOf(present);
-            boolean hasRunSince = pace.lastNanos() > old.lastRunNanos();
-            next.pace(hasRunSince ? pace.after(old.paceSoFar()) : old.pace().isEmpty() ? present.pace() : old.pace());
+        Group.Builder next = current.toBuilder().runs(runs);
+        if (restoresFullState) {
+            RunIntervals intervals = entry.history().runIntervalsOf(current);
+            boolean hasRunSince = intervals.lastNanos() > savedGroup.lastRunNanos();
+            next.runIntervals(hasRunSince ? intervals.withEarlierRuns(savedGroup.effectiveRunIntervals()) : savedGroup.runIntervals().isEmpty() ? current.runIntervals() : savedGroup.runIntervals());
             // Without run intervals, only a push after its creation shows that a group is not a one-off.
-            if (delta.group(present.key()) == null && old.pace().isEmpty() && old.pushSequence() > old.since()) {
-                next.since(sequence - 1);
+            if (delta.group(current.key()) == null && savedGroup.runIntervals().isEmpty() && savedGroup.pushSequence() > savedGroup.createdSequence()) {
+                next.createdSequence(sequence - 1);
             }
         }
         return next.build();
@@ -325,16 +325,16 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
     private void mergeRunGauges(Group group) {
         boolean hasEndedSince = group.runs()
                 .pings()
-                .last()
-                .filter(run -> run.timeNanos() > earlier.savedAtNanos())
+                .lastFinishedRun()
+                .filter(run -> run.timeNanos() > restorable.savedAtNanos())
                 .isPresent();
-        for (GroupFamily saved : earlier.runGauges()) {
-            GroupFamily present = group.families().get(saved.name());
-            boolean isOutdated = present == null
+        for (GroupFamily saved : restorable.runGauges()) {
+            GroupFamily current = group.families().get(saved.name());
+            boolean isOutdated = current == null
                     ? saved.name().equals(RunFamilies.DURATION.metricName()) && hasEndedSince
-                    : present.pushedAtNanos() >= saved.pushedAtNanos();
+                    : current.pushedAtNanos() >= saved.pushedAtNanos();
             if (!isOutdated) {
-                written.put(saved.name(), asRestored(withKeyOf(group, saved)));
+                written.put(saved.name(), toRestoredFamily(withGroupingLabels(group, saved)));
                 effects.add(BackupEffect.RUNS);
             }
         }
@@ -344,96 +344,96 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
      * Relabels a run gauge with the group's grouping labels, because the current key may lack an empty label of the
      * saved key.
      */
-    private static GroupFamily withKeyOf(Group group, GroupFamily runGauge) {
+    private static GroupFamily withGroupingLabels(Group group, GroupFamily runGauge) {
         MetricCursor value = runGauge.family().cursor();
         MetricFamily.Builder gauge = new MetricFamily.Builder();
         if (runGauge.metricCount() != 1 || !value.nextMetric()) {
             return runGauge;
         }
-        gauge.add(TimeFamilies.labels(group.key()), value.value());
+        gauge.add(TimeFamilies.seriesLabels(group.key()), value.value());
         return new GroupFamily(gauge.build(runGauge.metadata()), 0, runGauge.pushedAtNanos(), 0);
     }
 
-    private void leaveOut(GroupFamily saved) {
+    private void skipReplacedFamily(GroupFamily saved) {
         effects.add(BackupEffect.PUSHED_SINCE);
-        replacedSeries += saved.metricCount();
+        replacedSeriesCount += saved.metricCount();
     }
 
-    private void store(GroupFamily saved) {
-        entry.work().spendExcused(0, saved.byteCount());
-        written.put(saved.name(), totals.compact(asRestored(saved)));
+    private void restoreFamily(GroupFamily saved) {
+        entry.workMeter().spendExempt(0, saved.byteCount());
+        written.put(saved.name(), totals.compact(toRestoredFamily(saved)));
         effects.add(BackupEffect.STORED);
         removeFromTrash(saved.family(), saved.pushedAtNanos());
     }
 
-    private GroupFamily asRestored(GroupFamily saved) {
-        return saved.pushedAtNanos() == notAfterNow(saved.pushedAtNanos())
-                ? saved.renewed(delta.renewal())
-                : new GroupFamily(saved.family(), sequence, notAfterNow(saved.pushedAtNanos()), delta.renewal());
+    private GroupFamily toRestoredFamily(GroupFamily saved) {
+        return saved.pushedAtNanos() == clampToEntryTime(saved.pushedAtNanos())
+                ? saved.withRenewedNanos(delta.renewalNanos())
+                : new GroupFamily(saved.family(), sequence, clampToEntryTime(saved.pushedAtNanos()), delta.renewalNanos());
     }
 
-    private void overlay(GroupFamily present, SeriesTree series, MetricFamily changed, long pushedAtNanos) {
+    private void overwriteSeries(GroupFamily current, SeriesTree series, MetricFamily changed, long pushedAtNanos) {
         written.put(
                 changed.name(),
                 totals.compact(new GroupFamily(
                         changed.metadata(),
-                        series.with(totals.renewed(changed), totals::spend),
+                        series.with(totals.toRenewedSeries(changed), totals::spendWork),
                         0,
-                        Math.max(present.pushedAtNanos(), notAfterNow(pushedAtNanos)),
-                        present.tree() == null ? 0 : present.renewedNanos())));
+                        Math.max(current.pushedAtNanos(), clampToEntryTime(pushedAtNanos)),
+                        current.tree() == null ? 0 : current.renewedNanos())));
         removeFromTrash(changed, pushedAtNanos);
     }
 
     private void removeFromTrash(MetricFamily restored, long pushedAtNanos) {
-        if (trash.remove(entry, restored, pushedAtNanos)) {
+        if (trashOverlap.removeImportedSeries(entry, restored, pushedAtNanos)) {
             effects.add(BackupEffect.NEWER_IN_TRASH);
         }
     }
 
-    private Group withTimes(Group present) {
-        Group.Builder next = present.toBuilder()
-                .pushed(sequence, Math.max(present.pushTimeNanos(), notAfterNow(old.pushTimeNanos())))
-                .renewed(delta.rules().renewal())
-                .hasExports(present.hasExports() || (old.hasExports() && effects.contains(BackupEffect.STORED)));
-        if (old.failure().timeNanos() > present.failure().timeNanos()) {
+    private Group mergeGroupMetadata(Group current) {
+        Group.Builder next = current.toBuilder()
+                .recordPush(sequence, Math.max(current.pushTimeNanos(), clampToEntryTime(savedGroup.pushTimeNanos())))
+                .renewedNanos(delta.rules().renewalTimeNanos())
+                .hasExports(current.hasExports() || (savedGroup.hasExports() && effects.contains(BackupEffect.STORED)));
+        if (savedGroup.failure().timeNanos() > current.failure().timeNanos()) {
             next.failure(new Group.Failure(
-                    notAfterNow(old.failure().timeNanos()),
-                    old.failure().reason(),
-                    old.failure().source()));
+                    clampToEntryTime(savedGroup.failure().timeNanos()),
+                    savedGroup.failure().reason(),
+                    savedGroup.failure().source()));
         }
-        if (present.sources().equals(RecentPushers.NONE)) {
-            next.sources(old.sources());
+        if (current.sources().equals(RecentPushers.NONE)) {
+            next.sources(savedGroup.sources());
         }
-        if (written.isEmpty() && !present.wasPushed() && (present.isExpired() || old.isExpired())) {
-            next.expired();
+        if (written.isEmpty() && !current.wasPushed() && (current.isExpired() || savedGroup.isExpired())) {
+            next.markExpired();
         }
         return next.build();
     }
 
-    private @Nullable Refusal write(
-            Group present, Group next, List<String> removed, boolean checked, StoreLimits limits) {
+    private @Nullable Refusal validateAndWrite(
+            Group current, Group next, List<String> removed, boolean checksConsistency, StoreLimits limits) {
         long newNames = written.keySet().stream()
                         .filter(name ->
-                                !RunFamilies.has(name) && present.families().get(name) == null)
+                                !RunFamilies.isRunFamily(name) && current.families().get(name) == null)
                         .count()
                 - removed.size();
-        int limit = entry.format().metricNamesMax(earlier.metrics().size());
-        if (newNames > 0 && pushedFamilies(present).count() + newNames > limit) {
+        int limit = entry.format().metricNamesMax(restorable.metrics().size());
+        if (newNames > 0 && pushedFamilies(current).count() + newNames > limit) {
             return new Refusal(Outcome.Cause.TOO_LARGE, "the group would have more than " + limit + " metric names");
         }
-        DeletedGroup deleted = earlier.isBackup() ? entry.trash().group(present.key()) : null;
-        if (deleted != null && !present.wasPushed() && deleted.group().pushTimeNanos() > old.pushTimeNanos()) {
+        DeletedGroup deleted = restorable.isBackup() ? entry.trash().findGroup(current.key()) : null;
+        if (deleted != null && !current.wasPushed() && deleted.group().pushTimeNanos() > savedGroup.pushTimeNanos()) {
             effects.add(BackupEffect.NEWER_IN_TRASH);
         }
-        if (entry.format().mergesOnUndo() && earlier.source() != RestorableGroup.Source.DELETED_SERIES) {
-            entry.history().forgetGone(present.key()); // the group has its runs again
+        if (entry.format().mergesOnUndo() && restorable.source() != RestorableGroup.Source.DELETED_SERIES) {
+            entry.history().removeTombstone(current.key()); // the group has its runs again
         }
-        return new PushCheck(delta, checked, limits)
-                .change(present.key(), () -> delta.write(next, List.copyOf(written.values()), removed, sequence));
+        return new PushCheck(delta, checksConsistency, limits)
+                .applyOrRollBack(current.key(), () -> delta.write(next, List.copyOf(written.values()), removed, sequence));
     }
 
     /** Clamps a timestamp to the log entry's time, because the store must not contain timestamps later than its log. */
-    private long notAfterNow(long nanos) {
+    private long clampToEntryTime(long nanos) {
         return Math.max(0, Math.min(nanos, entry.timeNanos()));
     }
 }

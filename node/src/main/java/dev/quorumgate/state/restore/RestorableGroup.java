@@ -37,15 +37,15 @@ record RestorableGroup(
     }
 
     static RestorableGroup of(Source source, DeletedGroup deleted, List<GroupFamily> families) {
-        Map<Boolean, List<GroupFamily>> byPings = families.stream()
+        Map<Boolean, List<GroupFamily>> byIsRunGauge = families.stream()
                 .collect(Collectors.partitioningBy(family -> source == Source.DELETED_GROUP
                         && !deleted.group().runs().isEmpty()
-                        && RunFamilies.has(family.name())));
+                        && RunFamilies.isRunFamily(family.name())));
         return new RestorableGroup(
                 source,
                 deleted.group(),
-                byPings.getOrDefault(false, List.of()),
-                byPings.getOrDefault(true, List.of()),
+                byIsRunGauge.getOrDefault(false, List.of()),
+                byIsRunGauge.getOrDefault(true, List.of()),
                 deleted.deletedAtNanos(),
                 0);
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class RestoreLoop {
     /** Restores one group, as a particular log format defines it. */
-    interface Step {
+    interface GroupRestorer {
         /** Restores a group, and returns the outcome, or empty if the restore must continue in another log entry. */
         Optional<Outcome.Restored> restore(GroupingKey key, long sequence);
     }
@@ -23,17 +23,17 @@ final class RestoreLoop {
     private RestoreLoop() {}
 
     /** Restores the groups with the given keys, assigning them consecutive sequence numbers. */
-    static Outcome run(EntryContext entry, Caller caller, List<GroupingKey> keys, Step step) {
+    static Outcome run(EntryContext entry, Caller caller, List<GroupingKey> keys, GroupRestorer restorer) {
         long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;
         int done = 0;
-        for (; done < keys.size() && !entry.work().hasUsed(EntryWorkMeter.SLICE_STEPS); done++) {
+        for (; done < keys.size() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
             GroupingKey key = keys.get(done);
-            Optional<String> denial = caller.permissions().denial(Permission.DELETE, key);
+            Optional<String> denial = caller.permissions().checkForGroup(Permission.DELETE, key);
             if (denial.isPresent()) {
-                return Outcome.Rejected.denied(denial.get());
+                return Outcome.Rejected.permissionDenied(denial.get());
             }
-            Optional<Outcome.Restored> result = step.restore(key, firstSequence + done);
+            Optional<Outcome.Restored> result = restorer.restore(key, firstSequence + done);
             if (result.isEmpty()) {
                 break;
             }
@@ -43,11 +43,11 @@ final class RestoreLoop {
         return done < keys.size() ? new Outcome.Unfinished(firstSequence, done, total) : total;
     }
 
-    static Optional<Outcome.Restored> restored() {
+    static Optional<Outcome.Restored> restoredOutcome() {
         return Optional.of(new Outcome.Restored(1, 0, ""));
     }
 
-    static Optional<Outcome.Restored> skipped(GroupingKey key, String reason) {
+    static Optional<Outcome.Restored> skippedOutcome(GroupingKey key, String reason) {
         return Optional.of(new Outcome.Restored(0, 1, key + ": " + reason));
     }
 }

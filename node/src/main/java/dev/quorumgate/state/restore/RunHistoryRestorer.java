@@ -11,21 +11,21 @@ record RunHistoryRestorer(HistoryDelta history) {
      *
      * @param isStored true if the runs were merged into a stored group, so that only the job settings are restored
      */
-    void putBack(Group group, DeletedGroup.Remains remains, boolean isStored) {
-        if (!isStored && history.gone(group.key()) == null) {
-            switch (remains.place()) {
-                case EXPIRED -> history.keepRuns(group.toBuilder().expired().build());
-                case DELETED -> history.keepRuns(group);
+    void restore(Group group, DeletedGroup.UndoState remains, boolean isStored) {
+        if (!isStored && history.findTombstone(group.key()) == null) {
+            switch (remains.runLocation()) {
+                case EXPIRED -> history.addTombstone(group.toBuilder().markExpired().build());
+                case DELETED -> history.addTombstone(group);
                 case STORED, NOWHERE -> {}
             }
         }
         remains.refusal()
                 .filter(any -> !isStored && history.refusals().byKey().get(group.key()) == null)
-                .ifPresent(history::refused);
-        if (remains.settingsOfJob().isPresent()) {
-            history.changeLedger(
+                .ifPresent(history::recordRefusal);
+        if (remains.jobWideSettings().isPresent()) {
+            history.updateRunCounters(
                     group.key().job(),
-                    ledger -> ledger.with(ledger.description().or(remains::settingsOfJob)));
+                    counters -> counters.with(counters.jobWideSettings().or(remains::jobWideSettings)));
         }
     }
 }

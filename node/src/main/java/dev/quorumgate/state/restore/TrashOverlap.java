@@ -24,22 +24,22 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
 
     static TrashOverlap of(EntryContext entry, GroupingKey key) {
         return new TrashOverlap(
-                entry.trash().seriesOf(key).stream().map(DeletedGroup::deletion).toList(),
+                entry.trash().findSeriesDeletions(key).stream().map(DeletedGroup::deletion).toList(),
                 Optional.of(key).filter(any -> entry.format().mergesOnUndo()));
     }
 
     /** Removes the imported series from the trash, and returns whether the trash held a newer push of any of them. */
-    boolean remove(EntryContext entry, MetricFamily imported, long pushedAtNanos) {
-        entry.totals().spend(deletions.size());
+    boolean removeImportedSeries(EntryContext entry, MetricFamily imported, long pushedAtNanos) {
+        entry.totals().spendWork(deletions.size());
         boolean hadNewer = false;
         for (long id : deletions) {
-            hadNewer |= remove(entry, entry.trash().series(id), imported, pushedAtNanos, false);
+            hadNewer |= removeImportedSeries(entry, entry.trash().findDeletedSeries(id), imported, pushedAtNanos, false);
         }
-        DeletedGroup whole = group.isEmpty() ? null : entry.trash().group(group.get());
-        return remove(entry, whole, imported, pushedAtNanos, true) || hadNewer;
+        DeletedGroup deletedGroup = group.isEmpty() ? null : entry.trash().findGroup(group.get());
+        return removeImportedSeries(entry, deletedGroup, imported, pushedAtNanos, true) || hadNewer;
     }
 
-    private static boolean remove(
+    private static boolean removeImportedSeries(
             EntryContext entry,
             @Nullable DeletedGroup deleted,
             MetricFamily imported,
@@ -51,16 +51,16 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
         }
         Totals totals = entry.totals();
         GroupFamilies families = deleted.group().families();
-        SeriesTree series = totals.seriesOf(family);
-        SeriesTree rest = series.without(series.among(imported, totals::spend), totals::spend);
-        GroupFamilies left = rest.size() == 0
+        SeriesTree series = totals.toSeriesTree(family);
+        SeriesTree remainingSeries = series.without(series.intersect(imported, totals::spendWork), totals::spendWork);
+        GroupFamilies remainingFamilies = remainingSeries.size() == 0
                 ? families.with(List.of(), List.of(family.name()))
-                : families.with(List.of(family.with(rest)), List.of());
-        if (left.size() == 0 && !isGroup) {
+                : families.with(List.of(family.with(remainingSeries)), List.of());
+        if (remainingFamilies.size() == 0 && !isGroup) {
             entry.trash().remove(deleted);
-        } else if (rest.size() < series.size()) {
-            entry.trash().reduce(deleted.with(left));
+        } else if (remainingSeries.size() < series.size()) {
+            entry.trash().replaceWithRemainder(deleted.with(remainingFamilies));
         }
-        return rest.size() < series.size() && family.pushedAtNanos() > pushedAtNanos;
+        return remainingSeries.size() < series.size() && family.pushedAtNanos() > pushedAtNanos;
     }
 }

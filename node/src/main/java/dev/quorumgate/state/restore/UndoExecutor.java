@@ -35,9 +35,9 @@ public final class UndoExecutor {
     /**
      * The families to restore in one log entry.
      *
-     * @param left the families that stay in the trash for later entries
+     * @param remaining the families that stay in the trash for later entries
      */
-    private record Part(List<GroupFamily> families, GroupFamilies left) {}
+    private record RestoreChunk(List<GroupFamily> families, GroupFamilies remaining) {}
 
     public UndoExecutor(EntryContext entry, Caller caller) {
         this.entry = entry;
@@ -45,110 +45,110 @@ public final class UndoExecutor {
         this.delta = entry.groups();
     }
 
-    public Outcome groups(Command.Restore command) {
-        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> group(key, command, sequence));
+    public Outcome restoreGroups(Command.Restore command) {
+        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> restoreGroup(key, command, sequence));
     }
 
     /** Restores the next chunk of a group, and returns the outcome, or empty if more chunks remain. */
-    private Optional<Outcome.Restored> group(GroupingKey key, Command.Restore command, long sequence) {
-        DeletedGroup deleted = entry.trash().group(key);
+    private Optional<Outcome.Restored> restoreGroup(GroupingKey key, Command.Restore command, long sequence) {
+        DeletedGroup deleted = entry.trash().findGroup(key);
         if (deleted == null) {
-            return RestoreLoop.skipped(key, "it is not in the trash");
+            return RestoreLoop.skippedOutcome(key, "it is not in the trash");
         }
-        entry.work().excuseEarlierWork();
-        entry.work().spendExcused(deleted.group().families().size(), 0);
-        Group present = targetOf(key);
-        if (deleted.isReplacedBy(present, delta.aggregationOfTotals(key).isPresent())) {
-            return RestoreLoop.skipped(key, "it was pushed again after its deletion");
+        entry.workMeter().exemptEarlierWork();
+        entry.workMeter().spendExempt(deleted.group().families().size(), 0);
+        Group current = resolveTargetGroup(key);
+        if (deleted.isReplacedBy(current, delta.aggregationOfTotals(key).isPresent())) {
+            return RestoreLoop.skippedOutcome(key, "it was pushed again after its deletion");
         }
-        boolean wasStored = deleted.remains().place() == DeletedGroup.Place.STORED;
-        Part part = wasStored ? nextPart(deleted, present) : new Part(List.of(), GroupFamilies.none());
-        if (wasStored || present.wasPushed()) {
-            RestorableGroup earlier =
-                    RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, part.families());
-            Refusal refusal = new GroupMerge(entry, earlier, sequence).apply(command.checked(), command.limits());
+        boolean wasStored = deleted.undoState().runLocation() == DeletedGroup.RunLocation.STORED;
+        RestoreChunk chunk = wasStored ? selectNextChunk(deleted, current) : new RestoreChunk(List.of(), GroupFamilies.empty());
+        if (wasStored || current.wasPushed()) {
+            RestorableGroup restorable =
+                    RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, chunk.families());
+            Refusal refusal = new GroupMerge(entry, restorable, sequence).apply(command.checked(), command.limits());
             if (refusal != null) {
-                return RestoreLoop.skipped(key, refusal.reason());
+                return RestoreLoop.skippedOutcome(key, refusal.reason());
             }
         }
-        if (part.left().size() > 0) {
-            entry.trash().reduce(deleted.with(part.left()));
+        if (chunk.remaining().size() > 0) {
+            entry.trash().replaceWithRemainder(deleted.with(chunk.remaining()));
             return Optional.empty();
         }
         entry.trash().remove(deleted);
-        new RunHistoryRestorer(entry.history()).putBack(deleted.group(), deleted.remains(), present.wasPushed());
+        new RunHistoryRestorer(entry.history()).restore(deleted.group(), deleted.undoState(), current.wasPushed());
         if (!wasStored && deleted.group().families().size() > 0) {
             // These metrics were in the trash before the group was retired.
-            entry.trash().add(deleted.group(), DeletedGroup.Remains.NONE, caller.sequence());
+            entry.trash().add(deleted.group(), DeletedGroup.UndoState.NONE, caller.sequence());
         } else if (!wasStored) {
-            entry.history().removed(key);
+            entry.history().onGroupRemoved(key);
         }
-        return RestoreLoop.restored();
+        return RestoreLoop.restoredOutcome();
     }
 
-    public Outcome series(Command.RestoreSeries command) {
-        DeletedGroup deleted = entry.trash().series(command.key(), command.deletion());
+    public Outcome restoreSeries(Command.RestoreSeries command) {
+        DeletedGroup deleted = entry.trash().findDeletedSeries(command.key(), command.deletionId());
         if (deleted == null) {
             return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
         }
-        if (!delta.groupOrEmpty(delta.presentKey(command.key()), 0).wasPushed()) {
-            return NO_GROUP.ofPushAt(0);
+        if (!delta.groupOrEmpty(delta.resolveKey(command.key()), 0).wasPushed()) {
+            return NO_GROUP.toOutcome(0);
         }
-        Part part = nextPart(deleted, targetOf(command.key()));
+        RestoreChunk chunk = selectNextChunk(deleted, resolveTargetGroup(command.key()));
         GroupMerge merge = new GroupMerge(
                 entry,
-                RestorableGroup.of(RestorableGroup.Source.DELETED_SERIES, deleted, part.families()),
+                RestorableGroup.of(RestorableGroup.Source.DELETED_SERIES, deleted, chunk.families()),
                 caller.sequence());
         Refusal refusal = merge.apply(command.checked(), command.limits());
         if (refusal != null) {
-            return refusal.ofPushAt(0);
+            return refusal.toOutcome(0);
         }
-        long all = part.families().stream().mapToLong(GroupFamily::metricCount).sum();
+        long seriesCount = chunk.families().stream().mapToLong(GroupFamily::metricCount).sum();
         Outcome outcome =
-                new Outcome.SeriesChanged(command.deletion(), all - merge.replacedSeries(), merge.replacedSeries());
-        if (part.left().size() == 0) {
+                new Outcome.SeriesChanged(command.deletionId(), seriesCount - merge.replacedSeriesCount(), merge.replacedSeriesCount());
+        if (chunk.remaining().size() == 0) {
             entry.trash().remove(deleted);
             return outcome;
         }
-        entry.trash().reduce(deleted.with(part.left()));
-        return new Outcome.Unfinished(command.deletion(), 0, outcome);
+        entry.trash().replaceWithRemainder(deleted.with(chunk.remaining()));
+        return new Outcome.Unfinished(command.deletionId(), 0, outcome);
     }
 
-    private Group targetOf(GroupingKey key) {
-        return delta.groupOrEmpty(entry.totals().targetOf(key), 0);
+    private Group resolveTargetGroup(GroupingKey key) {
+        return delta.groupOrEmpty(entry.totals().resolveTargetKey(key), 0);
     }
 
     /**
      * Selects the next chunk to restore. A family is restored whole, unless its series must be compared with current
      * series.
      */
-    private Part nextPart(DeletedGroup deleted, Group present) {
-        boolean isSum = delta.aggregationOfTotals(deleted.key()).isPresent();
-        entry.work()
-                .spendExcused(
+    private RestoreChunk selectNextChunk(DeletedGroup deleted, Group current) {
+        boolean isAggregated = delta.aggregationOfTotals(deleted.key()).isPresent();
+        entry.workMeter()
+                .spendExempt(
                         deleted.group().families().size(),
                         deleted.group().families().workToUnpack());
-        List<GroupFamily> now = new ArrayList<>();
-        List<GroupFamily> later = new ArrayList<>();
+        List<GroupFamily> selected = new ArrayList<>();
+        List<GroupFamily> deferred = new ArrayList<>();
         int seriesLeft = SERIES_MAX;
         long bytesLeft = BYTES_MAX;
         for (GroupFamily family : deleted.families()) {
-            GroupFamily stored = present.families().get(family.name());
-            if (stored == null || (!isSum && stored.pushedAtNanos() != family.pushedAtNanos())) {
-                now.add(family);
+            GroupFamily stored = current.families().get(family.name());
+            if (stored == null || (!isAggregated && stored.pushedAtNanos() != family.pushedAtNanos())) {
+                selected.add(family);
             } else if (seriesLeft <= 0 || bytesLeft <= 0) {
-                later.add(family);
+                deferred.add(family);
             } else {
-                SeriesTree series = entry.totals().seriesOf(family);
-                SeriesTree some = series.first(seriesLeft, bytesLeft);
-                seriesLeft -= some.size();
-                bytesLeft -= some.byteCount();
-                now.add(family.with(some));
-                if (some.size() < series.size()) {
-                    later.add(family.with(series.without(some, entry.totals()::spend)));
+                SeriesTree series = entry.totals().toSeriesTree(family);
+                SeriesTree firstSeries = series.limit(seriesLeft, bytesLeft);
+                seriesLeft -= firstSeries.size();
+                bytesLeft -= firstSeries.byteCount();
+                selected.add(family.with(firstSeries));
+                if (firstSeries.size() < series.size()) {
+                    deferred.add(family.with(series.without(firstSeries, entry.totals()::spendWork)));
                 }
             }
         }
-        return new Part(now, GroupFamilies.of(later));
+        return new RestoreChunk(selected, GroupFamilies.of(deferred));
     }
 }

@@ -20,7 +20,7 @@ import java.util.OptionalDouble;
  * @param labels selects the series to compare
  * @param text the human-readable condition, with the threshold as the operator wrote it
  */
-public record FailureCondition(String metric, GroupSelector labels, Comparison comparison, double number, String text) {
+public record FailureCondition(String metric, GroupSelector labels, Comparison comparison, double threshold, String text) {
     /** A comparison operator. As in PromQL, only {@code !=} is true for NaN. */
     public enum Comparison {
         EQUAL("=="),
@@ -45,10 +45,10 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
     public record Match(FailureCondition condition, List<Label> labels, double value) {}
 
     /** Returns the first series of a family that meets the condition. */
-    public Optional<Match> firstIn(MetricFamily family) {
-        boolean isAbout = isAbout(family.metadata());
-        for (MetricCursor series = family.cursor(); isAbout && series.nextMetric(); ) {
-            OptionalDouble value = valueAt(series);
+    public Optional<Match> findFirstMatch(MetricFamily family) {
+        boolean applies = appliesTo(family.metadata());
+        for (MetricCursor series = family.cursor(); applies && series.nextMetric(); ) {
+            OptionalDouble value = readValueIfSelected(series);
             if (value.isPresent() && isMetBy(value.getAsDouble())) {
                 return Optional.of(new Match(this, series.labels(), value.getAsDouble()));
             }
@@ -59,28 +59,28 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
     /**
      * Returns the metric name without its {@code _count} or {@code _sum} suffix, or an empty string if it has neither.
      */
-    public String distribution() {
+    public String distributionName() {
         return metric.endsWith("_count") || metric.endsWith("_sum") ? metric.substring(0, metric.lastIndexOf('_')) : "";
     }
 
-    public boolean namesACounter() {
-        return metric.endsWith("_total") || !distribution().isEmpty();
+    public boolean hasCounterName() {
+        return metric.endsWith("_total") || !distributionName().isEmpty();
     }
 
-    public boolean isAbout(FamilyMetadata family) {
-        return family.name().equals(family.type().isPlain() ? metric : distribution());
+    public boolean appliesTo(FamilyMetadata family) {
+        return family.name().equals(family.type().isScalar() ? metric : distributionName());
     }
 
     /** Returns the work units needed to match a family's labels. The formula is part of the log format. */
-    public long stepsToMatch(MetricFamily family) {
+    public long workToMatch(MetricFamily family) {
         return labels.matchers().isEmpty() ? 0 : family.byteCount() * (1 + labels.programSize() / 8) / 8;
     }
 
     /** Returns the value of the cursor's current series, or empty if its labels do not match. */
-    public OptionalDouble valueAt(MetricCursor series) {
-        List<Label> own = labels.matchers().isEmpty() ? List.of() : series.labels();
-        for (LabelMatcher matcher : labels.cheapestFirst()) {
-            if (!matcher.matches(own.stream()
+    public OptionalDouble readValueIfSelected(MetricCursor series) {
+        List<Label> seriesLabels = labels.matchers().isEmpty() ? List.of() : series.labels();
+        for (LabelMatcher matcher : labels.matchersByCost()) {
+            if (!matcher.matches(seriesLabels.stream()
                     .filter(label -> label.name().equals(matcher.name()))
                     .map(Label::value)
                     .findFirst()
@@ -88,29 +88,29 @@ public record FailureCondition(String metric, GroupSelector labels, Comparison c
                 return OptionalDouble.empty();
             }
         }
-        return OptionalDouble.of(valueOf(series));
+        return OptionalDouble.of(readValue(series));
     }
 
     /**
      * Returns whether a value that meets the condition may stop meeting it by increasing, as a counter does for
      * {@code rows_total < 10}.
      */
-    public boolean mayEndAbove(double value) {
-        return value <= number && comparison != Comparison.AT_LEAST;
+    public boolean canClearByIncreasing(double value) {
+        return value <= threshold && comparison != Comparison.AT_LEAST;
     }
 
     public boolean isMetBy(double value) {
         return switch (comparison) {
-            case EQUAL -> value == number;
-            case NOT_EQUAL -> value != number;
-            case AT_MOST -> value <= number;
-            case AT_LEAST -> value >= number;
-            case LESS -> value < number;
-            case GREATER -> value > number;
+            case EQUAL -> value == threshold;
+            case NOT_EQUAL -> value != threshold;
+            case AT_MOST -> value <= threshold;
+            case AT_LEAST -> value >= threshold;
+            case LESS -> value < threshold;
+            case GREATER -> value > threshold;
         };
     }
 
-    private double valueOf(MetricCursor series) {
+    private double readValue(MetricCursor series) {
         try {
             Metric value = Metric.parser()
                     .parseFrom(series.bytes(), series.valueStart(), series.metricEnd() - series.valueStart());

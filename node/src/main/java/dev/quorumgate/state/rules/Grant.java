@@ -12,7 +12,7 @@ public record Grant(String user, GroupSelector selector, List<Permission> permis
         permissions = List.copyOf(permissions);
     }
 
-    public boolean gives(Permission permission) {
+    public boolean allows(Permission permission) {
         return permissions.contains(permission) || permissions.contains(Permission.ADMIN);
     }
 }

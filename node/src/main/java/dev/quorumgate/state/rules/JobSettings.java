@@ -9,11 +9,11 @@ import java.util.Optional;
  * The monitoring settings that a check sends with a ping. They mean the same as in a {@link Rule}, and rules take
  * precedence. A zero duration or count clears that setting.
  *
- * @param withdraws true to clear all earlier settings except the run labels, which identify the check
+ * @param clearsEarlier true to clear all earlier settings except the run labels, which identify the check
  */
 public record JobSettings(
-        boolean withdraws,
-        Optional<ScheduleSpec> timing,
+        boolean clearsEarlier,
+        Optional<ScheduleSpec> schedule,
         Optional<Duration> grace,
         Optional<Duration> maxDuration,
         Optional<Integer> failAfter,
@@ -34,11 +34,11 @@ public record JobSettings(
      * Combines these settings and later settings into one equivalent update, preserving any requests to clear a
      * setting.
      */
-    public JobSettings followedBy(JobSettings later) {
-        JobSettings kept = later.withdraws ? NONE : this;
+    public JobSettings combineWithLater(JobSettings later) {
+        JobSettings kept = later.clearsEarlier ? NONE : this;
         return new JobSettings(
-                withdraws || later.withdraws,
-                later.timing.or(kept::timing),
+                clearsEarlier || later.clearsEarlier,
+                later.schedule.or(kept::schedule),
                 later.grace.or(kept::grace),
                 later.maxDuration.or(kept::maxDuration),
                 later.failAfter.or(kept::failAfter),
@@ -47,33 +47,33 @@ public record JobSettings(
 
     /** Returns the effective settings after a later ping. Settings that the ping omits are unchanged. */
     public JobSettings with(JobSettings later) {
-        JobSettings both = followedBy(later);
+        JobSettings combined = combineWithLater(later);
         return new JobSettings(
                 false,
-                both.timing,
-                both.grace.filter(time -> !time.isZero()),
-                both.maxDuration.filter(time -> !time.isZero()),
-                both.failAfter.filter(count -> count > 0),
-                both.runLabels.filter(names -> !names.equals(DEFAULT_RUN_LABELS)));
+                combined.schedule,
+                combined.grace.filter(time -> !time.isZero()),
+                combined.maxDuration.filter(time -> !time.isZero()),
+                combined.failAfter.filter(count -> count > 0),
+                combined.runLabels.filter(names -> !names.equals(DEFAULT_RUN_LABELS)));
     }
 
     public JobSettings withRunLabels(Optional<List<String>> names) {
-        return new JobSettings(withdraws, timing, grace, maxDuration, failAfter, names);
+        return new JobSettings(clearsEarlier, schedule, grace, maxDuration, failAfter, names);
     }
 
     public boolean expectsRuns() {
-        return timing.filter(known -> !known.isNever()).isPresent();
+        return schedule.filter(spec -> !spec.isNever()).isPresent();
     }
 
     public long hash() {
         long hash = Hash64.mix(
                 failAfter.orElse(0),
-                timing.map(known -> known.interval().toNanos() + known.zone() + " " + known.cron()));
+                schedule.map(spec -> spec.interval().toNanos() + spec.zone() + " " + spec.cron()));
         hash = Hash64.mix(
                 Hash64.mix(hash, grace.orElse(Duration.ZERO).toNanos()),
                 maxDuration.orElse(Duration.ZERO).toNanos());
         // Log format 8 stores neither field, so their defaults must not change the hash.
-        hash = withdraws ? Hash64.mix(hash, 1) : hash;
+        hash = clearsEarlier ? Hash64.mix(hash, 1) : hash;
         return runLabels.isEmpty()
                 ? hash
                 : Hash64.mix(hash, Hash64.of(runLabels.get().size() + String.join(",", runLabels.get())));

@@ -15,7 +15,7 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
      * The name prefixes of the {@code system} metrics in OpenTelemetry's conventions and instrumentations. Part of the
      * log format.
      */
-    private static final List<String> OF_HOSTS = List.of(
+    private static final List<String> HOST_METRIC_PREFIXES = List.of(
             "system_cpu_",
             "system_disk_",
             "system_filesystem_",
@@ -27,23 +27,23 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
             "system_swap_",
             "system_uptime");
 
-    public boolean has(String name) {
+    public boolean matches(String name) {
         return patterns.stream()
-                .anyMatch(pattern -> pattern.contains("*") ? Aggregation.matches(pattern, name) : pattern.equals(name));
+                .anyMatch(pattern -> pattern.contains("*") ? Aggregation.matchesPattern(pattern, name) : pattern.equals(name));
     }
 
     /**
      * Returns whether a matched metric is probably an application metric that the default pattern matched by accident.
      *
-     * @param byWord true if a host metric prefix must end at a word boundary
+     * @param wholeWords true if a host metric prefix must end at a word boundary
      */
-    public boolean isUnintended(String name, boolean byWord) {
+    public boolean isAccidentalMatch(String name, boolean wholeWords) {
         return isDefault
-                && OF_HOSTS.stream().noneMatch(start -> name.startsWith(start) && (!byWord || endsAWord(start, name)));
+                && HOST_METRIC_PREFIXES.stream().noneMatch(prefix -> name.startsWith(prefix) && (!wholeWords || endsAtWordBoundary(prefix, name)));
     }
 
-    private static boolean endsAWord(String start, String name) {
-        String rest = name.substring(start.length()) + "_";
-        return start.endsWith("_") || rest.startsWith("_") || rest.startsWith("es_");
+    private static boolean endsAtWordBoundary(String prefix, String name) {
+        String rest = name.substring(prefix.length()) + "_";
+        return prefix.endsWith("_") || rest.startsWith("_") || rest.startsWith("es_");
     }
 }

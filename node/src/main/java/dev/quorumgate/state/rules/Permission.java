@@ -15,7 +15,7 @@ public enum Permission {
      */
     ADMIN;
 
-    public String word() {
+    public String lowerCaseName() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -16,18 +16,18 @@ public final class Permissions {
             List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Permission.ADMIN))),
             SelectorMatcher.DIRECT);
 
-    private static final int SHOWN_MAX = 300;
+    private static final int DISPLAYED_KEY_LENGTH_MAX = 300;
 
     private final Rules rules;
     private final List<String> userNames;
     private final List<Grant> grants;
-    private final SelectorMatcher matching;
+    private final SelectorMatcher matcher;
 
-    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matching) {
+    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matcher) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
-        this.matching = matching;
+        this.matcher = matcher;
     }
 
     /** Returns the permissions of the client with the given user names. The list is empty for an anonymous client. */
@@ -53,24 +53,24 @@ public final class Permissions {
     }
 
     /** Returns a copy that evaluates selectors with the given matcher. */
-    public Permissions with(SelectorMatcher other) {
-        return new Permissions(rules, userNames, grants, other);
+    public Permissions with(SelectorMatcher newMatcher) {
+        return new Permissions(rules, userNames, grants, newMatcher);
     }
 
     /** Returns the selectors of the groups for which the client has the permission. */
     public List<GroupSelector> selectors(Permission permission) {
         return grants.stream()
-                .filter(grant -> grant.gives(permission))
+                .filter(grant -> grant.allows(permission))
                 .map(Grant::selector)
                 .toList();
     }
 
-    public boolean may(Permission permission, GroupingKey key) {
-        boolean isTooLong = rules.tooLong(key).isPresent();
+    public boolean isAllowed(Permission permission, GroupingKey key) {
+        boolean isTooLong = rules.checkKeyLength(key).isPresent();
         for (Grant grant : grants) {
-            if (grant.gives(permission)
+            if (grant.allows(permission)
                     && !(isTooLong && grant.selector().programSize() > 0)
-                    && matching.matches(grant.selector(), key)) {
+                    && matcher.matches(grant.selector(), key)) {
                 return true;
             }
         }
@@ -78,21 +78,21 @@ public final class Permissions {
     }
 
     /** Returns whether the client has the permission for all groups, through a grant without label matchers. */
-    public boolean mayAll(Permission permission) {
+    public boolean isAllowedForAll(Permission permission) {
         return grants.stream()
                 .anyMatch(grant ->
-                        grant.gives(permission) && grant.selector().matchers().isEmpty());
+                        grant.allows(permission) && grant.selector().matchers().isEmpty());
     }
 
     /** Returns an error message if the client lacks the permission for the group. */
-    public Optional<String> denial(Permission permission, GroupingKey key) {
-        return may(permission, key)
+    public Optional<String> checkForGroup(Permission permission, GroupingKey key) {
+        return isAllowed(permission, key)
                 ? Optional.empty()
-                : lacks(
+                : formatDenial(
                         permission,
-                        " for group " + Utf16.cut(key.toString(), SHOWN_MAX)
-                                + rules.tooLong(key)
-                                        .map(why -> " (" + why + ")")
+                        " for group " + Utf16.truncate(key.toString(), DISPLAYED_KEY_LENGTH_MAX)
+                                + rules.checkKeyLength(key)
+                                        .map(reason -> " (" + reason + ")")
                                         .orElse(""));
     }
 
@@ -100,23 +100,23 @@ public final class Permissions {
      * Returns an error message unless the client has the permission for all groups, as requests that affect all groups
      * or the node require.
      */
-    public Optional<String> denialForAll(Permission permission) {
-        return mayAll(permission) ? Optional.empty() : lacks(permission, " for all groups");
+    public Optional<String> checkForAllGroups(Permission permission) {
+        return isAllowedForAll(permission) ? Optional.empty() : formatDenial(permission, " for all groups");
     }
 
     /**
      * Returns an error message if no grant gives the client the permission. Used for requests that are filtered to the
      * permitted groups.
      */
-    public Optional<String> denialForAny(Permission permission) {
-        return grants.stream().anyMatch(grant -> grant.gives(permission)) ? Optional.empty() : lacks(permission, "");
+    public Optional<String> checkForAnyGroup(Permission permission) {
+        return grants.stream().anyMatch(grant -> grant.allows(permission)) ? Optional.empty() : formatDenial(permission, "");
     }
 
-    private Optional<String> lacks(Permission permission, String where) {
+    private Optional<String> formatDenial(Permission permission, String scope) {
         return Optional.of((userNames.isEmpty()
                         ? "an anonymous client (the node has checked no password or certificate)"
                         : "user \"" + userNames.get(0) + "\"")
-                + " lacks the right \"" + permission.word() + "\"" + where
+                + " lacks the right \"" + permission.lowerCaseName() + "\"" + scope
                 + "; an operator can grant it in the access section of the rules");
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Settings for the groups that a selector matches. An empty setting falls through to later rules.
  *
  * @param seriesExpiry the time without a push after which an individual series is removed, or zero for never
- * @param timing the schedule, which overrides the job's learned interval
+ * @param schedule the schedule, which overrides the job's learned interval
  * @param grace how late a run may be, and how long it may take if {@code maxDuration} is not set
  * @param eachGroup true if every group must run, false if any group of the job is enough
  * @param limits the combined limits for all matching groups, excluding expired groups and each group's two timestamp
@@ -27,7 +27,7 @@ public record Rule(
         GroupSelector selector,
         Optional<Expiry> expiry,
         Optional<Duration> seriesExpiry,
-        Optional<ScheduleSpec> timing,
+        Optional<ScheduleSpec> schedule,
         Optional<Duration> grace,
         Optional<Boolean> eachGroup,
         Optional<List<FailureCondition>> failedWhen,
@@ -43,21 +43,21 @@ public record Rule(
     /**
      * The expiry settings of a group.
      *
-     * @param after the time without a push after which the metrics are removed, or zero for never
+     * @param ttl the time without a push after which the metrics are removed, or zero for never
      * @param keepPushTime how much longer {@code push_time_seconds} is kept
      */
-    public record Expiry(Duration after, Duration keepPushTime) {}
+    public record Expiry(Duration ttl, Duration keepPushTime) {}
 
     /**
      * Returns the job that this rule names exactly and schedules. The job is expected to run even if it has no groups.
      */
     public Optional<String> expectedJob() {
-        return timing.filter(known -> !known.isNever()).flatMap(any -> selector.onlyJob());
+        return schedule.filter(spec -> !spec.isNever()).flatMap(unused -> selector.exactJobName());
     }
 
     /** Returns the {@link #expectedJob} as log format 7 defines it, which requires a cron schedule. */
-    public Optional<String> scheduledJob() {
-        return timing.filter(ScheduleSpec::hasCron).flatMap(any -> selector.onlyJob());
+    public Optional<String> cronScheduledJob() {
+        return schedule.filter(ScheduleSpec::hasCron).flatMap(unused -> selector.exactJobName());
     }
 
     public boolean hasLimits() {

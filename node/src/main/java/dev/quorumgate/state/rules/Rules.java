@@ -35,7 +35,7 @@ public final class Rules {
      * The default last-value metrics: host counters, which started long before the process that reports them. Part of
      * the log format.
      */
-    private static final List<String> DEFAULT_LEVELS = List.of("system_*");
+    private static final List<String> DEFAULT_LAST_VALUE_METRICS = List.of("system_*");
 
     private final String text;
     private final List<Rule> rules;
@@ -44,10 +44,10 @@ public final class Rules {
     private final int programSize;
     private final Optional<Duration> shortestExpiry;
     private final boolean expiresSeries;
-    private final boolean aggregates;
+    private final boolean hasAggregation;
     private final boolean hasLimits;
     private final boolean recordsRuns;
-    private final Set<String> scheduledJobs;
+    private final Set<String> cronScheduledJobs;
     private final Set<String> expectedJobs;
 
     /**
@@ -64,21 +64,21 @@ public final class Rules {
         this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
         this.shortestExpiry = rules.stream()
                 .flatMap(rule ->
-                        Stream.concat(rule.expiry().map(Rule.Expiry::after).stream(), rule.seriesExpiry().stream()))
-                .filter(after -> !after.isZero())
+                        Stream.concat(rule.expiry().map(Rule.Expiry::ttl).stream(), rule.seriesExpiry().stream()))
+                .filter(ttl -> !ttl.isZero())
                 .min(Comparator.naturalOrder());
         this.expiresSeries =
-                rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(after -> !after.isZero());
-        this.aggregates =
-                rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isOn);
+                rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(ttl -> !ttl.isZero());
+        this.hasAggregation =
+                rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isEnabled);
         this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
         this.recordsRuns = rules.stream()
                 .anyMatch(rule ->
                         rule.failedWhen().isPresent() || rule.eachGroup().isPresent());
         this.expectedJobs = Collections.unmodifiableSet(new TreeSet<>(
                 rules.stream().flatMap(rule -> rule.expectedJob().stream()).toList()));
-        this.scheduledJobs = Collections.unmodifiableSet(new TreeSet<>(
-                rules.stream().flatMap(rule -> rule.scheduledJob().stream()).toList()));
+        this.cronScheduledJobs = Collections.unmodifiableSet(new TreeSet<>(
+                rules.stream().flatMap(rule -> rule.cronScheduledJob().stream()).toList()));
     }
 
     public String text() {
@@ -113,8 +113,8 @@ public final class Rules {
     }
 
     /** Returns whether any rule aggregates pushes. */
-    public boolean aggregates() {
-        return aggregates;
+    public boolean hasAggregation() {
+        return hasAggregation;
     }
 
     public boolean hasLimits() {
@@ -131,31 +131,31 @@ public final class Rules {
         return expectedJobs;
     }
 
-    /** Returns the jobs that a rule with a cron schedule names exactly. See {@link Rule#scheduledJob}. */
-    public Set<String> scheduledJobs() {
-        return scheduledJobs;
+    /** Returns the jobs that a rule with a cron schedule names exactly. See {@link Rule#cronScheduledJob}. */
+    public Set<String> cronScheduledJobs() {
+        return cronScheduledJobs;
     }
 
-    public List<FailureCondition> conditionsOf(GroupingKey key, SelectorMatcher matching) {
-        return recordsRuns ? first(key, Rule::failedWhen, matching).orElse(List.of()) : List.of();
+    public List<FailureCondition> failureConditionsOf(GroupingKey key, SelectorMatcher matcher) {
+        return recordsRuns ? findSetting(key, Rule::failedWhen, matcher).orElse(List.of()) : List.of();
     }
 
-    public boolean isJudgedAlone(GroupingKey key, SelectorMatcher matching) {
-        return recordsRuns && first(key, Rule::eachGroup, matching).orElse(false);
+    public boolean isEvaluatedPerGroup(GroupingKey key, SelectorMatcher matcher) {
+        return recordsRuns && findSetting(key, Rule::eachGroup, matcher).orElse(false);
     }
 
     public Optional<Rule.Expiry> expiryOf(GroupingKey key) {
         return expiryOf(key, SelectorMatcher.DIRECT);
     }
 
-    public Optional<Rule.Expiry> expiryOf(GroupingKey key, SelectorMatcher matching) {
-        return first(key, Rule::expiry, matching)
-                .filter(expiry -> !expiry.after().isZero());
+    public Optional<Rule.Expiry> expiryOf(GroupingKey key, SelectorMatcher matcher) {
+        return findSetting(key, Rule::expiry, matcher)
+                .filter(expiry -> !expiry.ttl().isZero());
     }
 
-    public Optional<Duration> seriesExpiryOf(GroupingKey key, SelectorMatcher matching) {
+    public Optional<Duration> seriesExpiryOf(GroupingKey key, SelectorMatcher matcher) {
         return expiresSeries
-                ? first(key, Rule::seriesExpiry, matching).filter(after -> !after.isZero())
+                ? findSetting(key, Rule::seriesExpiry, matcher).filter(ttl -> !ttl.isZero())
                 : Optional.empty();
     }
 
@@ -163,22 +163,22 @@ public final class Rules {
         return aggregationOf(key, SelectorMatcher.DIRECT);
     }
 
-    public Optional<Aggregation> aggregationOf(GroupingKey key, SelectorMatcher matching) {
-        return aggregates ? first(key, Rule::aggregation, matching).filter(Aggregation::isOn) : Optional.empty();
+    public Optional<Aggregation> aggregationOf(GroupingKey key, SelectorMatcher matcher) {
+        return hasAggregation ? findSetting(key, Rule::aggregation, matcher).filter(Aggregation::isEnabled) : Optional.empty();
     }
 
     /**
      * Returns the names of the grouping labels for a job's OTLP exports. Rules are matched against the job label only,
      * because the other labels depend on the result.
      */
-    public List<String> resourceLabelsOf(String job, SelectorMatcher matching) {
-        return first(GroupingKey.ofJob(job), Rule::resourceLabels, matching).orElse(List.of());
+    public List<String> resourceLabelsOf(String job, SelectorMatcher matcher) {
+        return findSetting(GroupingKey.ofJob(job), Rule::resourceLabels, matcher).orElse(List.of());
     }
 
-    public LastValueMetrics levelsOf(GroupingKey key, SelectorMatcher matching) {
-        return first(key, Rule::levels, matching)
+    public LastValueMetrics lastValueMetricsOf(GroupingKey key, SelectorMatcher matcher) {
+        return findSetting(key, Rule::levels, matcher)
                 .map(names -> new LastValueMetrics(names, false))
-                .orElse(new LastValueMetrics(DEFAULT_LEVELS, true));
+                .orElse(new LastValueMetrics(DEFAULT_LAST_VALUE_METRICS, true));
     }
 
     /** Returns whether any rule sums gauges. */
@@ -187,14 +187,14 @@ public final class Rules {
     }
 
     /** Returns the index of the rule that determines a setting for a group, or -1 if no matching rule sets it. */
-    public int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
-        return positionOf(key, setting, SelectorMatcher.DIRECT);
+    public int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
+        return findRuleIndex(key, setting, SelectorMatcher.DIRECT);
     }
 
-    private int positionOf(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, SelectorMatcher matching) {
+    private int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, SelectorMatcher matcher) {
         for (int i = 0; i < rules.size(); i++) {
             if (setting.apply(rules.get(i)).isPresent()
-                    && matching.matches(rules.get(i).selector(), key)) {
+                    && matcher.matches(rules.get(i).selector(), key)) {
                 return i;
             }
         }
@@ -202,17 +202,17 @@ public final class Rules {
     }
 
     /** Returns a group's setting from the first matching rule that sets it. */
-    public <T> Optional<T> first(GroupingKey key, Function<Rule, Optional<T>> setting, SelectorMatcher matching) {
-        int position = positionOf(key, setting, matching);
+    public <T> Optional<T> findSetting(GroupingKey key, Function<Rule, Optional<T>> setting, SelectorMatcher matcher) {
+        int position = findRuleIndex(key, setting, matcher);
         return position < 0 ? Optional.empty() : setting.apply(rules.get(position));
     }
 
-    public boolean limits(GroupingKey key, SelectorMatcher matching) {
-        return rules.stream().anyMatch(rule -> rule.hasLimits() && matching.matches(rule.selector(), key));
+    public boolean hasLimitsFor(GroupingKey key, SelectorMatcher matcher) {
+        return rules.stream().anyMatch(rule -> rule.hasLimits() && matcher.matches(rule.selector(), key));
     }
 
     /** Returns an error message if the grouping key is too long to match against the rules' regular expressions. */
-    public Optional<String> tooLong(GroupingKey key) {
+    public Optional<String> checkKeyLength(GroupingKey key) {
         return programSize > 0 && key.encoded().length > MATCHED_KEY_BYTES_MAX
                 ? Optional.of("the grouping key has " + key.encoded().length + " bytes; the limit is "
                         + MATCHED_KEY_BYTES_MAX + " while the rules have regular expressions")
@@ -245,13 +245,13 @@ public final class Rules {
      * Returns the indexes of the rules that schedule the job by its exact name, excluding rules that an earlier rule
      * overrides.
      */
-    public List<Integer> positionsExpecting(String job) {
+    public List<Integer> findScheduleRuleIndexes(String job) {
         return IntStream.range(0, rules.size())
                 .filter(i -> rules.get(i).expectedJob().equals(Optional.of(job)))
                 .filter(i -> {
                     GroupSelector selector = rules.get(i).selector();
                     return !selector.matches(selector.commonKey())
-                            || positionOf(selector.commonKey(), Rule::timing) == i;
+                            || findRuleIndex(selector.commonKey(), Rule::schedule) == i;
                 })
                 .boxed()
                 .toList();

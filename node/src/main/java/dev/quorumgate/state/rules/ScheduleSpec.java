@@ -12,11 +12,11 @@ import java.time.Duration;
  */
 public record ScheduleSpec(Duration interval, String cron, String zone) {
     /** Returns a fixed-interval schedule. A zero interval means that no runs are expected. */
-    public static ScheduleSpec every(Duration interval) {
+    public static ScheduleSpec ofInterval(Duration interval) {
         return new ScheduleSpec(interval, "", "");
     }
 
-    public static ScheduleSpec by(String cron, String zone) {
+    public static ScheduleSpec ofCron(String cron, String zone) {
         return new ScheduleSpec(Duration.ZERO, cron, zone);
     }
 

@@ -8,9 +8,9 @@ import java.util.Objects;
  * The run counters of each job. A job that only pushes has no entry, unless a rule sets failure conditions for it.
  * Immutable.
  *
- * @param describedBytes the estimated size of all job-wide settings
+ * @param settingsBytes the estimated size of all job-wide settings
  */
-public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long describedBytes, long hash) {
+public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long settingsBytes, long hash) {
     public static final JobRunCounterTable EMPTY =
             new JobRunCounterTable(SortedTree.empty(CodePointOrder.INSTANCE), 0, 0);
 
@@ -18,17 +18,17 @@ public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long 
      * The size limit for all job-wide settings, which outlive their job's groups and so are not bounded by the group
      * limits. Part of the log format.
      */
-    private static final long DESCRIBED_BYTES_MAX = 8 << 20;
+    private static final long ALL_SETTINGS_BYTES_MAX = 8 << 20;
 
-    private static final long DESCRIPTION_BYTES_MAX = 3000;
+    private static final long JOB_SETTINGS_BYTES_MAX = 3000;
 
-    public JobRunCounters of(String job) {
+    public JobRunCounters forJob(String job) {
         return Objects.requireNonNullElse(byJob.get(job), JobRunCounters.EMPTY);
     }
 
-    public boolean hasRoomFor(JobRunCounters.Description next) {
-        return next.bytes() <= DESCRIPTION_BYTES_MAX
-                && describedBytes - bytesOf(of(next.key().job())) + next.bytes() <= DESCRIBED_BYTES_MAX;
+    public boolean hasCapacityFor(JobRunCounters.JobWideSettings next) {
+        return next.bytes() <= JOB_SETTINGS_BYTES_MAX
+                && settingsBytes - settingsBytesOf(forJob(next.key().job())) + next.bytes() <= ALL_SETTINGS_BYTES_MAX;
     }
 
     public JobRunCounterTable with(String job, JobRunCounters next) {
@@ -39,11 +39,11 @@ public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long 
         }
         return new JobRunCounterTable(
                 isEmpty ? byJob.without(job) : byJob.with(job, next),
-                describedBytes + bytesOf(next) - (old == null ? 0 : bytesOf(old)),
+                settingsBytes + settingsBytesOf(next) - (old == null ? 0 : settingsBytesOf(old)),
                 hash + (isEmpty ? 0 : next.hash(job)) - (old == null ? 0 : old.hash(job)));
     }
 
-    private static long bytesOf(JobRunCounters ledger) {
-        return ledger.description().map(JobRunCounters.Description::bytes).orElse(0L);
+    private static long settingsBytesOf(JobRunCounters counters) {
+        return counters.jobWideSettings().map(JobRunCounters.JobWideSettings::bytes).orElse(0L);
     }
 }

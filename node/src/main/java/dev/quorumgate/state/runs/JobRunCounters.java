@@ -18,24 +18,24 @@ import java.util.stream.Stream;
  * Counts a job's runs by result, across all its groups. The constants are part of the log format.
  *
  * @param counts the number of runs for each {@link Result}
- * @param open the pending runs, which are counted at their deadline unless they report again. A counter can therefore
+ * @param pendingRuns the pending runs, which are counted at their deadline unless they report again. A counter can therefore
  *     increase without a log entry, and need not decrease later
  * @param longestSeconds the approximate longest recent run duration plus one, or 0 if unknown
  * @param failedAtNanos the last time a run was counted as failed or unfinished
  * @param hasPinged true if the job has sent a ping, after which only pings are counted
- * @param description the job-wide settings stored by log format 8
+ * @param jobWideSettings the job-wide settings stored by log format 8
  */
 public record JobRunCounters(
         List<Long> counts,
-        List<Open> open,
+        List<PendingRun> pendingRuns,
         long longestSeconds,
         long failedAtNanos,
         boolean hasPinged,
-        Optional<Description> description) {
+        Optional<JobWideSettings> jobWideSettings) {
     public static final JobRunCounters EMPTY =
             new JobRunCounters(List.of(0L, 0L, 0L), List.of(), 0, 0, false, Optional.empty());
 
-    private static final int OPEN_MAX = 1000;
+    private static final int PENDING_MAX = 1000;
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
     private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
 
@@ -57,124 +57,124 @@ public record JobRunCounters(
     }
 
     /** A pending run, which is counted with {@code result} once {@code dueNanos} (Unix nanoseconds) has passed. */
-    public record Open(long id, long dueNanos, Result result) {}
+    public record PendingRun(long id, long dueNanos, Result result) {}
 
     /** Job-wide settings, with the grouping key, client and time of the ping that last changed them. */
-    public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
-        private static final int OWN_BYTES = 400;
+    public record JobWideSettings(JobSettings settings, GroupingKey key, String source, long sinceNanos) {
+        private static final int OVERHEAD_BYTES = 400;
 
         public long hash() {
             return Hash64.mix(Hash64.mix(settings.hash(), key.hash64()), sinceNanos + Hash64.of(source));
         }
 
         public long bytes() {
-            return OWN_BYTES
+            return OVERHEAD_BYTES
                     + 2L * key.encoded().length
-                    + settings.timing().map(timing -> timing.cron().length()).orElse(0);
+                    + settings.schedule().map(schedule -> schedule.cron().length()).orElse(0);
         }
     }
 
     public JobSettings settings() {
-        return description.map(Description::settings).orElse(JobSettings.NONE);
+        return jobWideSettings.map(JobWideSettings::settings).orElse(JobSettings.NONE);
     }
 
     /** Returns the number of runs with the given result, including pending runs whose deadline has passed. */
     public long count(Result result, long nowNanos) {
         return counts.get(result.position)
-                + open.stream()
+                + pendingRuns.stream()
                         .filter(run -> run.result == result && run.dueNanos < nowNanos)
                         .count();
     }
 
     /** Returns a copy in which all pending runs past their deadline have been counted. */
-    public JobRunCounters at(long nowNanos) {
+    public JobRunCounters advanceTo(long nowNanos) {
         JobRunCounters next = this;
         boolean hasDue = false;
-        for (Open run : open) {
+        for (PendingRun run : pendingRuns) {
             if (run.dueNanos < nowNanos) {
-                next = next.counting(run.result, run.dueNanos);
+                next = next.increment(run.result, run.dueNanos);
                 hasDue = true;
             }
         }
         return hasDue
-                ? next.withOpen(
-                        open.stream().filter(run -> run.dueNanos >= nowNanos).toList())
+                ? next.withPendingRuns(
+                        pendingRuns.stream().filter(run -> run.dueNanos >= nowNanos).toList())
                 : this;
     }
 
-    public JobRunCounters counting(Result result, long timeNanos) {
+    public JobRunCounters increment(Result result, long timeNanos) {
         List<Long> next = new ArrayList<>(counts);
         next.set(result.position, counts.get(result.position) + 1);
         return new JobRunCounters(
                 List.copyOf(next),
-                open,
+                pendingRuns,
                 longestSeconds,
                 result == Result.OK ? failedAtNanos : Math.max(failedAtNanos, timeNanos),
                 hasPinged,
-                description);
+                jobWideSettings);
     }
 
-    public boolean isOpen(long id) {
-        return open.stream().anyMatch(run -> run.id == id);
+    public boolean isPending(long id) {
+        return pendingRuns.stream().anyMatch(run -> run.id == id);
     }
 
     /**
      * Returns a copy with a pending run added. If too many runs are pending, an unfinished run is not tracked, and any
      * other result is counted immediately.
      */
-    public JobRunCounters opening(Open run) {
-        JobRunCounters rest = closing(run.id);
-        if (rest.open.size() >= OPEN_MAX) {
-            return run.result == Result.UNFINISHED ? this : counting(run.result, run.dueNanos);
+    public JobRunCounters withPendingRun(PendingRun run) {
+        JobRunCounters rest = withoutPendingRun(run.id);
+        if (rest.pendingRuns.size() >= PENDING_MAX) {
+            return run.result == Result.UNFINISHED ? this : increment(run.result, run.dueNanos);
         }
-        return withOpen(Stream.concat(rest.open.stream(), Stream.of(run)).toList());
+        return withPendingRuns(Stream.concat(rest.pendingRuns.stream(), Stream.of(run)).toList());
     }
 
-    public JobRunCounters closing(long id) {
-        return isOpen(id) ? withOpen(open.stream().filter(run -> run.id != id).toList()) : this;
+    public JobRunCounters withoutPendingRun(long id) {
+        return isPending(id) ? withPendingRuns(pendingRuns.stream().filter(run -> run.id != id).toList()) : this;
     }
 
-    private JobRunCounters withOpen(List<Open> next) {
-        return new JobRunCounters(counts, next, longestSeconds, failedAtNanos, hasPinged, description);
+    private JobRunCounters withPendingRuns(List<PendingRun> next) {
+        return new JobRunCounters(counts, next, longestSeconds, failedAtNanos, hasPinged, jobWideSettings);
     }
 
     /**
      * Returns a copy that includes a run's duration in the longest recent duration. The previous maximum decays by 2%
      * per run.
      */
-    public JobRunCounters took(Duration duration) {
+    public JobRunCounters withRunDuration(Duration duration) {
         return new JobRunCounters(
                 counts,
-                open,
+                pendingRuns,
                 Math.max(duration.toSeconds() + 1, longestSeconds - longestSeconds / 50),
                 failedAtNanos,
                 hasPinged,
-                description);
+                jobWideSettings);
     }
 
-    public JobRunCounters with(Optional<Description> next) {
-        return new JobRunCounters(counts, open, longestSeconds, failedAtNanos, hasPinged, next);
+    public JobRunCounters with(Optional<JobWideSettings> next) {
+        return new JobRunCounters(counts, pendingRuns, longestSeconds, failedAtNanos, hasPinged, next);
     }
 
-    public JobRunCounters pinged() {
-        return new JobRunCounters(counts, open, longestSeconds, failedAtNanos, true, description);
+    public JobRunCounters markPinged() {
+        return new JobRunCounters(counts, pendingRuns, longestSeconds, failedAtNanos, true, jobWideSettings);
     }
 
     /**
      * Returns how long a run of the group may take. Without a configured limit, uses the group's past durations, or the
      * job's if the group has none, as for a new container.
      */
-    public Duration runLimit(
-            GroupingKey key, PingHistory pings, JobSettings stated, Rules rules, SelectorMatcher matching) {
-        return rules.first(key, Rule::maxDuration, matching)
-                .or(stated::maxDuration)
-                .or(() -> rules.first(key, Rule::grace, matching))
-                .or(stated::grace)
-                .orElseGet(() -> pings.ended().stream()
+    public Duration maxRunDuration(
+            GroupingKey key, PingHistory pings, JobSettings pingSettings, Rules rules, SelectorMatcher matcher) {
+        return rules.findSetting(key, Rule::maxDuration, matcher)
+                .or(pingSettings::maxDuration)
+                .or(() -> rules.findSetting(key, Rule::grace, matcher))
+                .or(pingSettings::grace)
+                .orElseGet(() -> pings.finishedRuns().stream()
                         .flatMap(run -> run.duration().stream())
                         .max(Comparator.naturalOrder())
                         .or(() ->
-                                Optional.of(Duration.ofSeconds(longestSeconds)).filter(known -> !known.isZero()))
+                                Optional.of(Duration.ofSeconds(longestSeconds)).filter(duration -> !duration.isZero()))
                         .map(longest ->
                                 Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
                         .orElse(FIRST_RUN_LIMIT));
@@ -186,9 +186,9 @@ public record JobRunCounters(
         for (long count : counts) {
             hash = Hash64.mix(hash, count);
         }
-        for (Open run : open) {
+        for (PendingRun run : pendingRuns) {
             hash = Hash64.mix(Hash64.mix(hash, run.id), run.dueNanos + run.result.position);
         }
-        return Hash64.mix(hash, description.map(Description::hash).orElse(0L));
+        return Hash64.mix(hash, jobWideSettings.map(JobWideSettings::hash).orElse(0L));
     }
 }

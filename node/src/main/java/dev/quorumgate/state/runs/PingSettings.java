@@ -14,26 +14,26 @@ import java.util.Optional;
  * @param latestNanos the time of the last ping that carried settings
  */
 public record PingSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {
-    private static final int OWN_BYTES = 200;
+    private static final int OVERHEAD_BYTES = 200;
 
     /** Returns the settings of a group after a ping. */
-    public static PingSettings after(Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
-        JobSettings next = before.map(known -> known.settings.followedBy(sent)).orElse(sent);
-        return before.filter(known -> known.settings.equals(next))
-                .map(known -> new PingSettings(known.settings, known.source, known.sinceNanos, timeNanos))
+    public static PingSettings applyPing(Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
+        JobSettings next = before.map(previous -> previous.settings.combineWithLater(sent)).orElse(sent);
+        return before.filter(previous -> previous.settings.equals(next))
+                .map(previous -> new PingSettings(previous.settings, previous.source, previous.sinceNanos, timeNanos))
                 .orElseGet(() -> new PingSettings(next, source, timeNanos, timeNanos));
     }
 
     /** Merges two sets of ping settings. The more recently sent value wins a conflict. */
-    PingSettings merged(PingSettings other) {
+    PingSettings merge(PingSettings other) {
         return other.latestNanos > latestNanos
-                ? other.merged(this)
-                : new PingSettings(other.settings.followedBy(settings), source, sinceNanos, latestNanos);
+                ? other.merge(this)
+                : new PingSettings(other.settings.combineWithLater(settings), source, sinceNanos, latestNanos);
     }
 
     long bytes() {
-        return OWN_BYTES
-                + settings.timing().map(timing -> timing.cron().length()).orElse(0)
+        return OVERHEAD_BYTES
+                + settings.schedule().map(schedule -> schedule.cron().length()).orElse(0)
                 + settings.runLabels().orElse(List.of()).stream()
                         .mapToLong(String::length)
                         .sum();

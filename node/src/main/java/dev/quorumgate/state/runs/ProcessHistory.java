@@ -15,9 +15,9 @@ public record ProcessHistory(List<Run> runs) {
     public static final ProcessHistory NONE = new ProcessHistory(List.of());
 
     /** The minimum inactivity timeout. SDKs export once a minute, and one export may be lost. */
-    private static final long SILENCE_NANOS_MIN = Duration.ofSeconds(150).toNanos();
+    private static final long INACTIVITY_NANOS_MIN = Duration.ofSeconds(150).toNanos();
 
-    private static final long SILENCE_NANOS_MAX = Duration.ofMinutes(11).toNanos();
+    private static final long INACTIVITY_NANOS_MAX = Duration.ofMinutes(11).toNanos();
 
     /** How long a failed run is protected from eviction: long enough for a weekly job to run again. */
     private static final long FAILURE_KEPT_NANOS = Duration.ofDays(8).toNanos();
@@ -30,21 +30,21 @@ public record ProcessHistory(List<Run> runs) {
      * Returns when a process is considered finished unless it exports again, in Unix nanoseconds. Its export interval
      * is unknown, but cannot exceed its lifetime so far.
      */
-    public static long silentAt(Run run) {
+    public static long inactiveAtNanos(Run run) {
         return run.timeNanos()
                 + Math.max(
-                        SILENCE_NANOS_MIN, Math.min(SILENCE_NANOS_MAX, (run.timeNanos() - run.beginNanos()) / 4 * 5));
+                        INACTIVITY_NANOS_MIN, Math.min(INACTIVITY_NANOS_MAX, (run.timeNanos() - run.startOrEndNanos()) / 4 * 5));
     }
 
     /** Returns whether a run's result is undecided, because a counter is too low but the process may still export. */
-    public static boolean isOpen(Run run, long nowNanos) {
-        return run.kind() == Run.Kind.EXPORTED_TOO_LITTLE && nowNanos < silentAt(run);
+    public static boolean isResultPending(Run run, long nowNanos) {
+        return run.kind() == Run.Kind.EXPORTED_TOO_LITTLE && nowNanos < inactiveAtNanos(run);
     }
 
     /** Returns the latest run whose result is decided at the given time. */
-    public Optional<Run> last(long nowNanos) {
+    public Optional<Run> lastDecidedRun(long nowNanos) {
         for (int i = runs.size() - 1; i >= 0; i--) {
-            if (!isOpen(runs.get(i), nowNanos)) {
+            if (!isResultPending(runs.get(i), nowNanos)) {
                 return Optional.of(runs.get(i));
             }
         }
@@ -61,17 +61,17 @@ public record ProcessHistory(List<Run> runs) {
         boolean isKnown = next.removeIf(other -> other.id() == run.id());
         // A success does not resolve the failure of a concurrent process.
         Run last = next.isEmpty() ? run : next.get(next.size() - 1);
-        boolean isBesideFailure = !run.isFailure()
+        boolean overlapsFailure = !run.isFailure()
                 && last.kind() == Run.Kind.EXPORTED_FAILURE
-                && (run.id() < last.id() || (isKnown && run.beginNanos() < last.timeNanos()));
-        next.add(next.size() - (isBesideFailure ? 1 : 0), run);
-        if (next.size() > RunHistory.KEPT) {
+                && (run.id() < last.id() || (isKnown && run.startOrEndNanos() < last.timeNanos()));
+        next.add(next.size() - (overlapsFailure ? 1 : 0), run);
+        if (next.size() > RunHistory.RUNS_MAX) {
             // If every run's counter is too low, keep one run until it times out and becomes a failure.
             next.remove(
                     next.stream().allMatch(each -> each.kind() == Run.Kind.EXPORTED_TOO_LITTLE)
-                                    && isOpen(next.get(1), run.timeNanos())
+                                    && isResultPending(next.get(1), run.timeNanos())
                             ? 1
-                            : keepsFailures ? oldestDispensable(next, run.timeNanos()) : 0);
+                            : keepsFailures ? findRunToEvict(next, run.timeNanos()) : 0);
         }
         return new ProcessHistory(next);
     }
@@ -80,14 +80,14 @@ public record ProcessHistory(List<Run> runs) {
      * Returns the index of the oldest run that may be evicted. Runs of other hosts and shards must not evict a failure,
      * but protected failures may fill only half the list.
      */
-    private static int oldestDispensable(List<Run> all, long nowNanos) {
-        for (int i = 0; i <= RunHistory.KEPT / 2; i++) {
-            Run run = all.get(i);
+    private static int findRunToEvict(List<Run> candidates, long nowNanos) {
+        for (int i = 0; i <= RunHistory.RUNS_MAX / 2; i++) {
+            Run run = candidates.get(i);
             if (!run.isFailure()
                     || nowNanos - run.timeNanos() > FAILURE_KEPT_NANOS
-                    || all.stream()
+                    || candidates.stream()
                             .anyMatch(
-                                    other -> other.host().equals(run.host()) && other.beginNanos() > run.timeNanos())) {
+                                    other -> other.host().equals(run.host()) && other.startOrEndNanos() > run.timeNanos())) {
                 return i;
             }
         }

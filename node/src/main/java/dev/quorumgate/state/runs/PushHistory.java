@@ -16,10 +16,10 @@ public final class PushHistory {
     /** The smallest magnitude of a long gap: 4,096 seconds or more. */
     private static final int LONG_MAGNITUDE = 13;
 
-    private static final int LONGS_PER_PAUSE = 2;
+    private static final int LONGS_PER_GAP = 2;
 
     /** How many gaps of each magnitude are retained. Part of the log format. */
-    public enum Depth {
+    public enum Retention {
         OF_FORMAT_6(8, 32, 0),
 
         /**
@@ -28,19 +28,19 @@ public final class PushHistory {
          */
         FULL(20, 32, 21);
 
-        private final int shortPauses;
-        private final int longPauses;
+        private final int shortGaps;
+        private final int longGaps;
         private final int olderSlowdowns;
 
-        Depth(int shortPauses, int longPauses, int olderSlowdowns) {
-            this.shortPauses = shortPauses;
-            this.longPauses = longPauses;
+        Retention(int shortGaps, int longGaps, int olderSlowdowns) {
+            this.shortGaps = shortGaps;
+            this.longGaps = longGaps;
             this.olderSlowdowns = olderSlowdowns;
         }
 
         /** Returns how many of the most recent gaps of a magnitude are always retained. */
-        public int latest(int magnitude) {
-            return magnitude >= LONG_MAGNITUDE ? longPauses : shortPauses;
+        public int recentGapsMax(int magnitude) {
+            return magnitude >= LONG_MAGNITUDE ? longGaps : shortGaps;
         }
     }
 
@@ -50,7 +50,7 @@ public final class PushHistory {
      * @param isSlowdown true if the gap is much longer than the previous gap, as at the start of a night or a quieter
      *     time of day
      */
-    public record Pause(long start, long end, boolean isSlowdown) {
+    public record Gap(long start, long end, boolean isSlowdown) {
         public long seconds() {
             return end - start;
         }
@@ -61,21 +61,21 @@ public final class PushHistory {
         }
     }
 
-    private final long first;
-    private final long last;
-    private final boolean hasRepeated;
+    private final long firstPushSeconds;
+    private final long lastPushSeconds;
+    private final boolean hasRepeatedPush;
 
     /**
      * The start and length of each gap, with the length negated for a slowdown. Objects would take more than twice the
      * memory.
      */
-    private final long[] pauses;
+    private final long[] gaps;
 
-    private PushHistory(long first, long last, boolean hasRepeated, long[] pauses) {
-        this.first = first;
-        this.last = last;
-        this.hasRepeated = hasRepeated;
-        this.pauses = pauses;
+    private PushHistory(long firstPushSeconds, long lastPushSeconds, boolean hasRepeatedPush, long[] gaps) {
+        this.firstPushSeconds = firstPushSeconds;
+        this.lastPushSeconds = lastPushSeconds;
+        this.hasRepeatedPush = hasRepeatedPush;
+        this.gaps = gaps;
     }
 
     /** Returns the history of a single push. */
@@ -84,80 +84,80 @@ public final class PushHistory {
     }
 
     /** Recreates a history from its stored fields. */
-    public static PushHistory of(long first, long last, boolean hasRepeated, List<Pause> pauses) {
-        long[] packed = new long[LONGS_PER_PAUSE * pauses.size()];
-        for (int i = 0; i < pauses.size(); i++) {
-            pack(pauses.get(i), packed, i);
+    public static PushHistory of(long firstPushSeconds, long lastPushSeconds, boolean hasRepeatedPush, List<Gap> gaps) {
+        long[] packed = new long[LONGS_PER_GAP * gaps.size()];
+        for (int i = 0; i < gaps.size(); i++) {
+            pack(gaps.get(i), packed, i);
         }
-        return new PushHistory(first, last, hasRepeated, packed);
+        return new PushHistory(firstPushSeconds, lastPushSeconds, hasRepeatedPush, packed);
     }
 
-    private static void pack(Pause pause, long[] into, int position) {
-        into[LONGS_PER_PAUSE * position] = pause.start;
-        into[LONGS_PER_PAUSE * position + 1] = pause.isSlowdown ? -pause.seconds() : pause.seconds();
+    private static void pack(Gap gap, long[] target, int position) {
+        target[LONGS_PER_GAP * position] = gap.start;
+        target[LONGS_PER_GAP * position + 1] = gap.isSlowdown ? -gap.seconds() : gap.seconds();
     }
 
-    public long first() {
-        return first;
+    public long firstPushSeconds() {
+        return firstPushSeconds;
     }
 
-    public long last() {
-        return last;
+    public long lastPushSeconds() {
+        return lastPushSeconds;
     }
 
     /** Returns whether any group was pushed more than once. If not, all pushes may belong to one run on many hosts. */
-    public boolean hasRepeated() {
-        return hasRepeated;
+    public boolean hasRepeatedPush() {
+        return hasRepeatedPush;
     }
 
     /** Returns the gaps between pushes, oldest first. */
-    public List<Pause> pauses() {
-        Pause[] all = new Pause[size()];
-        Arrays.setAll(all, this::pause);
-        return List.of(all);
+    public List<Gap> gaps() {
+        Gap[] unpacked = new Gap[size()];
+        Arrays.setAll(unpacked, this::gapAt);
+        return List.of(unpacked);
     }
 
     int size() {
-        return pauses.length / LONGS_PER_PAUSE;
+        return gaps.length / LONGS_PER_GAP;
     }
 
-    private Pause pause(int position) {
-        long start = pauses[LONGS_PER_PAUSE * position];
-        long length = pauses[LONGS_PER_PAUSE * position + 1];
-        return new Pause(start, start + Math.abs(length), length < 0);
+    private Gap gapAt(int position) {
+        long start = gaps[LONGS_PER_GAP * position];
+        long length = gaps[LONGS_PER_GAP * position + 1];
+        return new Gap(start, start + Math.abs(length), length < 0);
     }
 
     /** Returns the history after another push, or this instance if {@code time} is not after the last push. */
-    public PushHistory with(long time, boolean isRepeat, Depth depth) {
-        if (time <= last) {
+    public PushHistory with(long time, boolean isRepeat, Retention retention) {
+        if (time <= lastPushSeconds) {
             return this;
         }
-        boolean isSlowdown = depth.olderSlowdowns > 0
+        boolean isSlowdown = retention.olderSlowdowns > 0
                 && size() > 0
-                && 5 * (time - last) >= 7 * pause(size() - 1).seconds();
-        Pause latest = new Pause(last, time, isSlowdown);
-        int dropped = displacedBy(latest, depth);
-        long[] next = Arrays.copyOf(pauses, pauses.length + (dropped < 0 ? LONGS_PER_PAUSE : 0));
-        if (dropped >= 0) {
-            int from = LONGS_PER_PAUSE * (dropped + 1);
-            System.arraycopy(pauses, from, next, from - LONGS_PER_PAUSE, pauses.length - from);
+                && 5 * (time - lastPushSeconds) >= 7 * gapAt(size() - 1).seconds();
+        Gap latest = new Gap(lastPushSeconds, time, isSlowdown);
+        int evicted = findGapToEvict(latest, retention);
+        long[] next = Arrays.copyOf(gaps, gaps.length + (evicted < 0 ? LONGS_PER_GAP : 0));
+        if (evicted >= 0) {
+            int from = LONGS_PER_GAP * (evicted + 1);
+            System.arraycopy(gaps, from, next, from - LONGS_PER_GAP, gaps.length - from);
         }
-        pack(latest, next, next.length / LONGS_PER_PAUSE - 1);
-        return new PushHistory(first, time, hasRepeated || isRepeat, next);
+        pack(latest, next, next.length / LONGS_PER_GAP - 1);
+        return new PushHistory(firstPushSeconds, time, hasRepeatedPush || isRepeat, next);
     }
 
     /**
      * Returns the index of the gap to evict for a new gap, or -1 if no eviction is needed. Slowdowns are retained
      * longer.
      */
-    private int displacedBy(Pause latest, Depth depth) {
-        int recent = depth.latest(latest.magnitude());
+    private int findGapToEvict(Gap latest, Retention retention) {
+        int recent = retention.recentGapsMax(latest.magnitude());
         int seen = 0;
         for (int i = size() - 1; i >= 0; i--) {
-            Pause pause = pause(i);
-            if (pause.magnitude() == latest.magnitude()
+            Gap gap = gapAt(i);
+            if (gap.magnitude() == latest.magnitude()
                     && ++seen >= recent
-                    && (!pause.isSlowdown || seen == recent + depth.olderSlowdowns)) {
+                    && (!gap.isSlowdown || seen == recent + retention.olderSlowdowns)) {
                 return i;
             }
         }
@@ -165,10 +165,10 @@ public final class PushHistory {
     }
 
     /** Returns this history's contribution to the state hash. */
-    public long hash(long ofOwner) {
-        long hash = Hash64.mix(Hash64.mix(Hash64.mix(ofOwner, first), last), hasRepeated ? 1 : 0);
-        for (int i = 0; i < pauses.length; i += LONGS_PER_PAUSE) {
-            hash = Hash64.mix(Hash64.mix(hash, pauses[i]), pauses[i] + pauses[i + 1]);
+    public long hash(long ownerHash) {
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(ownerHash, firstPushSeconds), lastPushSeconds), hasRepeatedPush ? 1 : 0);
+        for (int i = 0; i < gaps.length; i += LONGS_PER_GAP) {
+            hash = Hash64.mix(Hash64.mix(hash, gaps[i]), gaps[i] + gaps[i + 1]);
         }
         return hash;
     }
@@ -176,10 +176,10 @@ public final class PushHistory {
     @Override
     public boolean equals(Object other) {
         return other instanceof PushHistory that
-                && first == that.first
-                && last == that.last
-                && hasRepeated == that.hasRepeated
-                && Arrays.equals(pauses, that.pauses);
+                && firstPushSeconds == that.firstPushSeconds
+                && lastPushSeconds == that.lastPushSeconds
+                && hasRepeatedPush == that.hasRepeatedPush
+                && Arrays.equals(gaps, that.gaps);
     }
 
     @Override
@@ -189,6 +189,6 @@ public final class PushHistory {
 
     @Override
     public String toString() {
-        return "pushes from " + first + " to " + last + (hasRepeated ? ", repeated " : " ") + pauses();
+        return "pushes from " + firstPushSeconds + " to " + lastPushSeconds + (hasRepeatedPush ? ", repeated " : " ") + gaps();
     }
 }

@@ -55,7 +55,7 @@ public final class RefusedGroups {
     }
 
     /** Returns the entries of a job, in the order of their keys. */
-    public List<Entry> ofJob(String job) {
+    public List<Entry> entriesForJob(String job) {
         return byKey.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job));
     }
 
@@ -76,27 +76,27 @@ public final class RefusedGroups {
     }
 
     /** Returns a copy with the entry added, evicting another entry if a limit is exceeded. */
-    public RefusedGroups admitting(Entry entry) {
+    public RefusedGroups addAndEvict(Entry entry) {
         RefusedGroups next = with(entry);
-        List<Entry> own = next.ofJob(entry.key.job()).stream()
+        List<Entry> userEntries = next.entriesForJob(entry.key.job()).stream()
                 .filter(each -> each.user == entry.user)
                 .toList();
-        if (own.size() > ENTRIES_PER_JOB_MAX) {
-            return next.without(oldest(own).key);
+        if (userEntries.size() > ENTRIES_PER_JOB_MAX) {
+            return next.without(findOldest(userEntries).key);
         }
         if (next.byKey.size() <= ENTRIES_MAX) {
             return next;
         }
-        List<Entry> all = new ArrayList<>();
-        next.byKey.forEachEntry((key, each) -> all.add(each));
-        Entry oldest = oldest(all);
+        List<Entry> entries = new ArrayList<>();
+        next.byKey.forEachEntry((key, each) -> entries.add(each));
+        Entry oldest = findOldest(entries);
         return next.without(
                 oldest.isExpired(entry.refusal.timeNanos())
                         ? oldest.key
-                        : oldest(largest(largest(all, Entry::user), each -> each.key.job())).key);
+                        : findOldest(findLargestPartition(findLargestPartition(entries, Entry::user), each -> each.key.job())).key);
     }
 
-    private static Entry oldest(List<Entry> entries) {
+    private static Entry findOldest(List<Entry> entries) {
         return Collections.min(entries, Comparator.comparingLong(entry -> entry.refusal.timeNanos()));
     }
 
@@ -104,13 +104,13 @@ public final class RefusedGroups {
      * Partitions the entries by owner, and returns the largest partition. A tie goes to the partition with the oldest
      * entry.
      */
-    private static List<Entry> largest(List<Entry> entries, Function<Entry, Object> owner) {
+    private static List<Entry> findLargestPartition(List<Entry> entries, Function<Entry, Object> owner) {
         Collection<List<Entry>> sets = entries.stream()
                 .collect(Collectors.groupingBy(owner, LinkedHashMap::new, Collectors.toList()))
                 .values();
         return Collections.max(
                 sets,
                 Comparator.<List<Entry>>comparingInt(List::size)
-                        .thenComparingLong(set -> -oldest(set).refusal.timeNanos()));
+                        .thenComparingLong(set -> -findOldest(set).refusal.timeNanos()));
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * nanoseconds.
  *
  * @param startNanos the start time, or 0 if the start was not reported
- * @param id the result of {@link #idOfRun} or {@link #idOfRequest}, or 0 if the run has no ID
+ * @param id the result of {@link #hashRunId} or {@link #idFromIdempotencyKey}, or 0 if the run has no ID
  * @param value the exit code, or the value that met the failure condition
  * @param detail the failure condition, or the reason for the refusal
  * @param source the client's address
@@ -62,7 +62,7 @@ public record Run(
         this(kind, timeNanos, startNanos, id, value, detail, source, "");
     }
 
-    public Run on(String otherHost) {
+    public Run withHost(String otherHost) {
         return new Run(kind, timeNanos, startNanos, id, value, detail, source, otherHost);
     }
 
@@ -71,19 +71,19 @@ public record Run(
     }
 
     /** Hashes the run ID with which a client pairs its start and end pings. The result is always odd. */
-    public static long idOfRun(String text) {
-        return Hash64.of(text) | 1;
+    public static long hashRunId(String runId) {
+        return Hash64.of(runId) | 1;
     }
 
     /**
      * Derives an ID from an idempotency key. The ID is always even, so it identifies retries of an end ping but matches
      * no start ping.
      */
-    public static long idOfRequest(UUID key) {
+    public static long idFromIdempotencyKey(UUID key) {
         return key.getMostSignificantBits() << 1;
     }
 
-    public static boolean isIdOfRun(long id) {
+    public static boolean isClientRunId(long id) {
         return (id & 1) == 1;
     }
 
@@ -91,7 +91,7 @@ public record Run(
         return kind == Kind.EXITED || kind == Kind.FAILED;
     }
 
-    public boolean isOfProcess() {
+    public boolean isExport() {
         return kind == Kind.EXPORTED || kind == Kind.EXPORTED_FAILURE || kind == Kind.EXPORTED_TOO_LITTLE;
     }
 
@@ -104,12 +104,12 @@ public record Run(
     }
 
     /** Returns the start time if known, and otherwise the end time. */
-    public long beginNanos() {
+    public long startOrEndNanos() {
         return startNanos == 0 ? timeNanos : startNanos;
     }
 
     /** Returns a copy without the detail and source strings, which only the most recent runs need. */
-    Run withoutTexts() {
+    Run withoutDetails() {
         return detail.isEmpty() && source.isEmpty()
                 ? this
                 : new Run(kind, timeNanos, startNanos, id, value, "", "", host);

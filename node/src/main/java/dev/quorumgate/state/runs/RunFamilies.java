@@ -30,7 +30,7 @@ public enum RunFamilies {
         this.help = help;
     }
 
-    public static boolean has(String name) {
+    public static boolean isRunFamily(String name) {
         return name.startsWith(ReservedFamilies.RUN_PREFIX);
     }
 
@@ -38,8 +38,8 @@ public enum RunFamilies {
         return ReservedFamilies.RUN_PREFIX + suffix;
     }
 
-    public MetricFamily of(GroupingKey key, double value) {
-        return TimeFamilies.gauge(
+    public MetricFamily createGauge(GroupingKey key, double value) {
+        return TimeFamilies.createGauge(
                 new FamilyMetadata(metricName(), MetricType.GAUGE, Optional.of(help), Optional.empty()), key, value);
     }
 }

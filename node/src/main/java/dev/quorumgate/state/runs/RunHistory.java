@@ -14,32 +14,32 @@ import java.util.stream.Stream;
  * The recorded runs of one group. Most groups have {@link #NONE}, because ordinary successful pushes are not recorded.
  *
  * @param pushes the most recent pushes that failed or recovered from a failure, oldest first
- * @param times the group's push times, if a rule evaluates each group separately
+ * @param pushTimes the group's push times, if a rule evaluates each group separately
  * @param warnings the latest warning of each kind
  */
 public record RunHistory(
         PingHistory pings,
         List<Run> pushes,
-        Optional<PushHistory> times,
+        Optional<PushHistory> pushTimes,
         ProcessHistory processes,
-        List<Warned> warnings,
-        Optional<PingSettings> stated) {
+        List<RecordedWarning> warnings,
+        Optional<PingSettings> pingSettings) {
     public static final RunHistory NONE = new RunHistory(
             PingHistory.NONE, List.of(), Optional.empty(), ProcessHistory.NONE, List.of(), Optional.empty());
 
     /** The maximum length of each list of runs. Part of the log format. */
-    public static final int KEPT = 20;
+    public static final int RUNS_MAX = 20;
 
     private static final int RUN_BYTES = 64;
-    private static final int PAUSE_BYTES = 16;
+    private static final int GAP_BYTES = 16;
 
     /** A warning and the time of its last occurrence, in Unix nanoseconds. */
-    public record Warned(Warning warning, long timeNanos) {
-        private static final long SHOWN_NANOS = Duration.ofHours(12).toNanos();
+    public record RecordedWarning(Warning warning, long timeNanos) {
+        private static final long STALE_AFTER_NANOS = Duration.ofHours(12).toNanos();
 
         /** Returns whether the warning is stale, because a much later push did not raise it again. */
-        public boolean isOver(long pushTimeNanos) {
-            return pushTimeNanos - timeNanos > SHOWN_NANOS;
+        public boolean isStale(long pushTimeNanos) {
+            return pushTimeNanos - timeNanos > STALE_AFTER_NANOS;
         }
     }
 
@@ -53,98 +53,98 @@ public record RunHistory(
     }
 
     /** Returns the last push, if it was rejected or met a failure condition. */
-    public Optional<Run> problem() {
+    public Optional<Run> lastPushFailure() {
         return pushes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(pushes.get(pushes.size() - 1)).filter(Run::isFailure);
     }
 
     /** Returns whether the last run failed or is unfinished. */
-    public boolean hasTrouble() {
-        return pings.running().isPresent()
-                || pings.last().filter(Run::isFailure).isPresent()
-                || problem().filter(run -> run.kind() == Run.Kind.CONDITION_MET).isPresent()
-                || processes.last(Long.MAX_VALUE).filter(Run::isFailure).isPresent();
+    public boolean isFailedOrUnfinished() {
+        return pings.findRunInProgress().isPresent()
+                || pings.lastFinishedRun().filter(Run::isFailure).isPresent()
+                || lastPushFailure().filter(run -> run.kind() == Run.Kind.CONDITION_MET).isPresent()
+                || processes.lastDecidedRun(Long.MAX_VALUE).filter(Run::isFailure).isPresent();
     }
 
     public RunHistory with(PingHistory next) {
-        return new RunHistory(next, pushes, times, processes, warnings, stated);
+        return new RunHistory(next, pushes, pushTimes, processes, warnings, pingSettings);
     }
 
     public RunHistory with(Run push) {
-        return new RunHistory(pings, latest(pushes, push), times, processes, warnings, stated);
+        return new RunHistory(pings, appendBounded(pushes, push), pushTimes, processes, warnings, pingSettings);
     }
 
     public RunHistory with(ProcessHistory next) {
-        return new RunHistory(pings, pushes, times, next, warnings, stated);
+        return new RunHistory(pings, pushes, pushTimes, next, warnings, pingSettings);
     }
 
     public RunHistory with(Optional<PingSettings> next) {
-        return new RunHistory(pings, pushes, times, processes, warnings, next);
+        return new RunHistory(pings, pushes, pushTimes, processes, warnings, next);
     }
 
     /** Returns the total number of finished runs recorded from pings, pushes and exports. */
-    public int count() {
-        return pings.ended().size() + pushes.size() + processes.runs().size();
+    public int runCount() {
+        return pings.finishedRuns().size() + pushes.size() + processes.runs().size();
     }
 
     public JobSettings settings() {
-        return stated.isEmpty() ? JobSettings.NONE : stated.get().settings();
+        return pingSettings.isEmpty() ? JobSettings.NONE : pingSettings.get().settings();
     }
 
     public RunHistory without(Warning.Kind kind) {
         return new RunHistory(
                 pings,
                 pushes,
-                times,
+                pushTimes,
                 processes,
                 warnings.stream().filter(each -> each.warning.kind() != kind).toList(),
-                stated);
+                pingSettings);
     }
 
-    public RunHistory warned(List<Warning> more, long timeNanos) {
-        Map<Warning.Kind, Warned> latest = new EnumMap<>(Warning.Kind.class);
-        more.forEach(warning -> latest.putIfAbsent(warning.kind(), new Warned(warning, timeNanos)));
+    public RunHistory withWarnings(List<Warning> newWarnings, long timeNanos) {
+        Map<Warning.Kind, RecordedWarning> latest = new EnumMap<>(Warning.Kind.class);
+        newWarnings.forEach(warning -> latest.putIfAbsent(warning.kind(), new RecordedWarning(warning, timeNanos)));
         warnings.forEach(old -> latest.putIfAbsent(old.warning.kind(), old));
-        return new RunHistory(pings, pushes, times, processes, List.copyOf(latest.values()), stated);
+        return new RunHistory(pings, pushes, pushTimes, processes, List.copyOf(latest.values()), pingSettings);
     }
 
     /** Returns a copy with another push time recorded, in Unix seconds. */
-    public RunHistory counting(long time) {
+    public RunHistory withPushTime(long time) {
         PushHistory next =
-                times.map(old -> old.with(time, true, PushHistory.Depth.FULL)).orElseGet(() -> PushHistory.of(time));
-        return new RunHistory(pings, pushes, Optional.of(next), processes, warnings, stated);
+                pushTimes.map(old -> old.with(time, true, PushHistory.Retention.FULL)).orElseGet(() -> PushHistory.of(time));
+        return new RunHistory(pings, pushes, Optional.of(next), processes, warnings, pingSettings);
     }
 
-    public RunHistory withoutTimes() {
-        return times.isEmpty() ? this : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, stated);
+    public RunHistory withoutPushTimes() {
+        return pushTimes.isEmpty() ? this : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, pingSettings);
     }
 
-    static List<Run> latest(List<Run> earlier, Run run) {
+    static List<Run> appendBounded(List<Run> earlier, Run run) {
         return Stream.concat(
-                        earlier.stream().skip(earlier.size() < KEPT ? 0 : 1).map(Run::withoutTexts), Stream.of(run))
+                        earlier.stream().skip(earlier.size() < RUNS_MAX ? 0 : 1).map(Run::withoutDetails), Stream.of(run))
                 .toList();
     }
 
     /** Estimates the size in memory. The estimate determines what the trash keeps, so it is part of the log format. */
     public long bytes() {
         return (long) RUN_BYTES
-                        * (pings.ended().size()
-                                + pings.open().size()
+                        * (pings.finishedRuns().size()
+                                + pings.openStarts().size()
                                 + pushes.size()
                                 + processes.runs().size()
                                 + warnings.size())
-                + (long) PAUSE_BYTES * times.map(PushHistory::size).orElse(0)
-                + stated.map(PingSettings::bytes).orElse(0L)
+                + (long) GAP_BYTES * pushTimes.map(PushHistory::size).orElse(0)
+                + pingSettings.map(PingSettings::bytes).orElse(0L)
                 + hostBytes()
                 + pings.log().length()
                 + pings.output().length()
-                + problem().map(run -> run.detail().length()).orElse(0);
+                + lastPushFailure().map(run -> run.detail().length()).orElse(0);
     }
 
     private long hostBytes() {
         long bytes = 0;
-        for (Run run : pings.ended()) {
+        for (Run run : pings.finishedRuns()) {
             bytes += run.host().length();
         }
         for (Run run : processes.runs()) {
@@ -154,12 +154,12 @@ public record RunHistory(
     }
 
     public long hash() {
-        long hash = hash(times.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
-        for (Warned each : warnings) {
+        long hash = hash(pushTimes.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
+        for (RecordedWarning recorded : warnings) {
             hash = Hash64.mix(
-                    Hash64.mix(hash, each.timeNanos), Hash64.of(each.warning.kind() + each.warning.subject()));
+                    Hash64.mix(hash, recorded.timeNanos), Hash64.of(recorded.warning.kind() + recorded.warning.subject()));
         }
-        return hash(stated.isEmpty() ? hash : Hash64.mix(hash, stated.get().hash()), processes.runs());
+        return hash(pingSettings.isEmpty() ? hash : Hash64.mix(hash, pingSettings.get().hash()), processes.runs());
     }
 
     static long hash(long seed, List<Run> runs) {

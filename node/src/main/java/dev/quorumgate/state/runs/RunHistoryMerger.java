@@ -13,63 +13,63 @@ public final class RunHistoryMerger {
      *
      * @param isPushedSince true if a later push has succeeded, which resolves any earlier push failure
      */
-    public static RunHistory merge(RunHistory present, RunHistory earlier, long savedAtNanos, boolean isPushedSince) {
+    public static RunHistory merge(RunHistory current, RunHistory earlier, long savedAtNanos, boolean isPushedSince) {
         return new RunHistory(
-                pings(present.pings(), earlier.pings(), savedAtNanos),
-                isPushedSince ? present.pushes() : around(present.pushes(), earlier.pushes()),
-                times(present.times(), earlier.times()),
-                isPushedSince && present.processes().runs().isEmpty()
+                mergePings(current.pings(), earlier.pings(), savedAtNanos),
+                isPushedSince ? current.pushes() : mergeRuns(current.pushes(), earlier.pushes()),
+                mergePushTimes(current.pushTimes(), earlier.pushTimes()),
+                isPushedSince && current.processes().runs().isEmpty()
                         ? ProcessHistory.NONE
-                        : new ProcessHistory(around(
-                                present.processes().runs(), earlier.processes().runs())),
-                isPushedSince || !present.warnings().isEmpty() ? present.warnings() : earlier.warnings(),
-                present.stated()
-                        .map(own -> earlier.stated().map(own::merged).orElse(own))
-                        .or(earlier::stated));
+                        : new ProcessHistory(mergeRuns(
+                                current.processes().runs(), earlier.processes().runs())),
+                isPushedSince || !current.warnings().isEmpty() ? current.warnings() : earlier.warnings(),
+                current.pingSettings()
+                        .map(settings -> earlier.pingSettings().map(settings::merge).orElse(settings))
+                        .or(earlier::pingSettings));
     }
 
-    private static PingHistory pings(PingHistory present, PingHistory earlier, long savedAtNanos) {
-        List<Run> ended = around(present.ended(), earlier.ended());
+    private static PingHistory mergePings(PingHistory current, PingHistory earlier, long savedAtNanos) {
+        List<Run> finishedRuns = mergeRuns(current.finishedRuns(), earlier.finishedRuns());
         boolean hasLaterFailure =
-                present.ended().stream().anyMatch(run -> run.isFailure() && run.timeNanos() > savedAtNanos);
+                current.finishedRuns().stream().anyMatch(run -> run.isFailure() && run.timeNanos() > savedAtNanos);
         // A later ping may have finished a run that was still in progress in the earlier history.
-        PingHistory running = present.equals(PingHistory.NONE) ? earlier : present;
+        PingHistory running = current.equals(PingHistory.NONE) ? earlier : current;
         return new PingHistory(
-                ended,
-                running.open(),
+                finishedRuns,
+                running.openStarts(),
                 running.log(),
-                hasLaterFailure || ended.equals(present.ended()) ? present.output() : earlier.output());
+                hasLaterFailure || finishedRuns.equals(current.finishedRuns()) ? current.output() : earlier.output());
     }
 
     /**
      * Appends the current push times to the earlier history, which is the longer one because the trash keeps a deletion
      * for only a day.
      */
-    private static Optional<PushHistory> times(Optional<PushHistory> present, Optional<PushHistory> earlier) {
-        if (present.isEmpty()
+    private static Optional<PushHistory> mergePushTimes(Optional<PushHistory> current, Optional<PushHistory> earlier) {
+        if (current.isEmpty()
                 || earlier.isEmpty()
-                || present.get().first() <= earlier.get().last()) {
-            return present.or(() -> earlier);
+                || current.get().firstPushSeconds() <= earlier.get().lastPushSeconds()) {
+            return current.or(() -> earlier);
         }
-        PushHistory joined = earlier.get().with(present.get().first(), true, PushHistory.Depth.FULL);
-        for (PushHistory.Pause pause : present.get().pauses()) {
-            joined = pause.end() > joined.last() ? joined.with(pause.end(), true, PushHistory.Depth.FULL) : joined;
+        PushHistory joined = earlier.get().with(current.get().firstPushSeconds(), true, PushHistory.Retention.FULL);
+        for (PushHistory.Gap gap : current.get().gaps()) {
+            joined = gap.end() > joined.lastPushSeconds() ? joined.with(gap.end(), true, PushHistory.Retention.FULL) : joined;
         }
         return Optional.of(
-                present.get().last() > joined.last()
-                        ? joined.with(present.get().last(), true, PushHistory.Depth.FULL)
+                current.get().lastPushSeconds() > joined.lastPushSeconds()
+                        ? joined.with(current.get().lastPushSeconds(), true, PushHistory.Retention.FULL)
                         : joined);
     }
 
-    private static List<Run> around(List<Run> present, List<Run> earlier) {
-        List<Run> all = new ArrayList<>(present.isEmpty() ? earlier : present);
-        if (!present.isEmpty()) {
-            long first = present.get(0).timeNanos();
-            long last = present.get(present.size() - 1).timeNanos();
-            all.addAll(
+    private static List<Run> mergeRuns(List<Run> current, List<Run> earlier) {
+        List<Run> merged = new ArrayList<>(current.isEmpty() ? earlier : current);
+        if (!current.isEmpty()) {
+            long first = current.get(0).timeNanos();
+            long last = current.get(current.size() - 1).timeNanos();
+            merged.addAll(
                     0, earlier.stream().filter(run -> run.timeNanos() < first).toList());
-            all.addAll(earlier.stream().filter(run -> run.timeNanos() > last).toList());
+            merged.addAll(earlier.stream().filter(run -> run.timeNanos() > last).toList());
         }
-        return all.subList(Math.max(0, all.size() - RunHistory.KEPT), all.size());
+        return merged.subList(Math.max(0, merged.size() - RunHistory.RUNS_MAX), merged.size());
     }
 }

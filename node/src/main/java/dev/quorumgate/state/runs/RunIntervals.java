@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
  * A summary of when a group has run, which takes far less memory than a {@link PushHistory}. Times are Unix
  * nanoseconds, and 0 means never.
  *
- * @param pauseSeconds the longest gap between runs in the 35-day period that contains the last run
- * @param earlierPauseSeconds the longest gap in the previous period
+ * @param gapSeconds the longest gap between runs in the 35-day period that contains the last run
+ * @param earlierGapSeconds the longest gap in the previous period
  * @param emptyPushNanos the time of a later POST without metrics, which updated the push time but is not a run
  */
 public record RunIntervals(
-        long firstNanos, long lastNanos, int pauseSeconds, int earlierPauseSeconds, long emptyPushNanos) {
+        long firstNanos, long lastNanos, int gapSeconds, int earlierGapSeconds, long emptyPushNanos) {
     /** The value for a group whose push time is all that is known about its runs. */
     public static final RunIntervals NONE = new RunIntervals(0, 0, 0, 0, 0);
 
@@ -27,32 +27,32 @@ public record RunIntervals(
         return lastNanos == 0 && emptyPushNanos == 0;
     }
 
-    public long longestPauseSeconds() {
-        return Math.max(pauseSeconds, earlierPauseSeconds);
+    public long longestGapSeconds() {
+        return Math.max(gapSeconds, earlierGapSeconds);
     }
 
     /** Returns the intervals after another run. A group's first run needs no record. */
-    public RunIntervals ran(long timeNanos) {
+    public RunIntervals withRun(long timeNanos) {
         if (lastNanos == 0) {
             return isEmpty() ? this : of(timeNanos);
         }
-        int pause = (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toSeconds(timeNanos - lastNanos));
+        int gap = (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toSeconds(timeNanos - lastNanos));
         return timeNanos / PERIOD_NANOS == lastNanos / PERIOD_NANOS
-                ? new RunIntervals(firstNanos, timeNanos, Math.max(pause, pauseSeconds), earlierPauseSeconds, 0)
-                : new RunIntervals(firstNanos, timeNanos, pause, pauseSeconds, 0);
+                ? new RunIntervals(firstNanos, timeNanos, Math.max(gap, gapSeconds), earlierGapSeconds, 0)
+                : new RunIntervals(firstNanos, timeNanos, gap, gapSeconds, 0);
     }
 
     /** Returns a copy that includes the runs from before the group was recreated. */
-    public RunIntervals after(RunIntervals earlier) {
+    public RunIntervals withEarlierRuns(RunIntervals earlier) {
         if (earlier.lastNanos == 0 || earlier.lastNanos >= firstNanos) {
             return this;
         }
-        RunIntervals joined = earlier.ran(firstNanos);
+        RunIntervals joined = earlier.withRun(firstNanos);
         return new RunIntervals(
                 earlier.firstNanos,
                 lastNanos,
-                Math.max(pauseSeconds, joined.pauseSeconds),
-                Math.max(earlierPauseSeconds, joined.earlierPauseSeconds),
+                Math.max(gapSeconds, joined.gapSeconds),
+                Math.max(earlierGapSeconds, joined.earlierGapSeconds),
                 emptyPushNanos);
     }
 
@@ -60,12 +60,12 @@ public record RunIntervals(
         return new RunIntervals(onlyRunNanos, onlyRunNanos, 0, 0, 0);
     }
 
-    public RunIntervals pushedNothing(long timeNanos) {
-        return new RunIntervals(firstNanos, lastNanos, pauseSeconds, earlierPauseSeconds, timeNanos);
+    public RunIntervals withEmptyPush(long timeNanos) {
+        return new RunIntervals(firstNanos, lastNanos, gapSeconds, earlierGapSeconds, timeNanos);
     }
 
     public long hash() {
-        long pauses = ((long) pauseSeconds << Integer.SIZE) + earlierPauseSeconds;
-        return Hash64.mix(Hash64.mix(Hash64.mix(firstNanos, lastNanos), pauses), emptyPushNanos);
+        long gaps = ((long) gapSeconds << Integer.SIZE) + earlierGapSeconds;
+        return Hash64.mix(Hash64.mix(Hash64.mix(firstNanos, lastNanos), gaps), emptyPushNanos);
     }
 }

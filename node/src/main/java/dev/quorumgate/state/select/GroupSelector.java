@@ -25,11 +25,11 @@ public final class GroupSelector {
     private static final GroupingKey ANY_JOB = GroupingKey.of(Map.of(GroupingKey.JOB, "xqzxqzxqz"));
 
     private final List<LabelMatcher> matchers;
-    private final List<LabelMatcher> cheapestFirst;
+    private final List<LabelMatcher> matchersByCost;
 
     private GroupSelector(List<LabelMatcher> matchers) {
         this.matchers = matchers;
-        this.cheapestFirst = matchers.stream()
+        this.matchersByCost = matchers.stream()
                 .sorted(Comparator.comparing(matcher -> matcher.operator().hasPattern()))
                 .toList();
     }
@@ -58,20 +58,20 @@ public final class GroupSelector {
     }
 
     /** Returns a selector with only the matchers that satisfy the predicate. */
-    public GroupSelector only(Predicate<LabelMatcher> isKept) {
+    public GroupSelector filterMatchers(Predicate<LabelMatcher> isKept) {
         return new GroupSelector(matchers.stream().filter(isKept).toList());
     }
 
     /** Returns the matchers in evaluation order, with regular expressions last. */
-    public List<LabelMatcher> cheapestFirst() {
-        return cheapestFirst;
+    public List<LabelMatcher> matchersByCost() {
+        return matchersByCost;
     }
 
     /**
      * Returns whether the selector matches an arbitrary job with no other labels, and so may select all groups.
      * PromQL's test against the empty label set would miss {@code job!=""}, which matches every group.
      */
-    public boolean choosesAnyJob() {
+    public boolean matchesAnyJob() {
         return matches(ANY_JOB);
     }
 
@@ -80,8 +80,8 @@ public final class GroupSelector {
      * matching time.
      */
     public boolean matches(GroupingKey key) {
-        for (LabelMatcher matcher : cheapestFirst) {
-            if (!matcher.matches(matcher.valueIn(key))) {
+        for (LabelMatcher matcher : matchersByCost) {
+            if (!matcher.matches(matcher.findLabelValue(key))) {
                 return false;
             }
         }
@@ -91,7 +91,7 @@ public final class GroupSelector {
     /**
      * Returns the job name that an equality matcher requires, if any. The groups of one job are adjacent in key order.
      */
-    public Optional<String> onlyJob() {
+    public Optional<String> exactJobName() {
         return matchers.stream()
                 .filter(matcher ->
                         matcher.name().equals(GroupingKey.JOB) && matcher.operator() == LabelMatcher.Operator.EQUAL)

@@ -76,7 +76,7 @@ public final class LabelMatcher {
      * Caches the last match result. Groups are sorted by job, so a pattern often sees the same value many times in a
      * row.
      */
-    private volatile @Nullable Match latest;
+    private volatile @Nullable Match lastMatch;
 
     private record Match(String value, boolean isMatch) {}
 
@@ -100,7 +100,7 @@ public final class LabelMatcher {
             throw new InvalidSelectorException("the label matcher has a lone surrogate, which is not a character");
         }
         return new LabelMatcher(
-                name, operator, value, operator.hasPattern() ? Optional.of(compiled(name, value)) : Optional.empty());
+                name, operator, value, operator.hasPattern() ? Optional.of(compilePattern(name, value)) : Optional.empty());
     }
 
     public String name() {
@@ -115,20 +115,20 @@ public final class LabelMatcher {
         return value;
     }
 
-    public boolean matches(String found) {
+    public boolean matches(String labelValue) {
         return switch (operator) {
-            case EQUAL -> found.equals(value);
-            case NOT_EQUAL -> !found.equals(value);
-            case MATCHES -> matchesPattern(found);
-            case NOT_MATCHES -> !matchesPattern(found);
+            case EQUAL -> labelValue.equals(value);
+            case NOT_EQUAL -> !labelValue.equals(value);
+            case MATCHES -> matchesPattern(labelValue);
+            case NOT_MATCHES -> !matchesPattern(labelValue);
         };
     }
 
-    private boolean matchesPattern(String found) {
-        Match match = latest;
-        if (match == null || !match.value.equals(found)) {
-            match = new Match(found, pattern.orElseThrow().matches(found));
-            latest = match;
+    private boolean matchesPattern(String labelValue) {
+        Match match = lastMatch;
+        if (match == null || !match.value.equals(labelValue)) {
+            match = new Match(labelValue, pattern.orElseThrow().matches(labelValue));
+            lastMatch = match;
         }
         return match.isMatch;
     }
@@ -158,11 +158,11 @@ public final class LabelMatcher {
     }
 
     /** Returns the value of this matcher's label in the key, or an empty string if the label is absent. */
-    public String valueIn(GroupingKey key) {
-        return valueIn(key.labels());
+    public String findLabelValue(GroupingKey key) {
+        return findLabelValue(key.labels());
     }
 
-    String valueIn(List<Label> labels) {
+    String findLabelValue(List<Label> labels) {
         for (Label label : labels) {
             if (label.name().equals(name)) {
                 return label.value();
@@ -171,13 +171,13 @@ public final class LabelMatcher {
         return "";
     }
 
-    private static Pattern compiled(String name, String value) throws InvalidSelectorException {
+    private static Pattern compilePattern(String name, String value) throws InvalidSelectorException {
         if (value.length() > PATTERN_LENGTH_MAX) {
             throw new InvalidSelectorException("the pattern for label '" + name + "' has " + value.length()
                     + " characters; at most " + PATTERN_LENGTH_MAX + " are possible");
         }
         if (expandedLength(value) > EXPANDED_LENGTH_MAX) {
-            throw tooMuch(name);
+            throw patternTooLargeError(name);
         }
         if (IGNORES_CASE.matcher(value).find() && BEYOND_ASCII.matcher(value).find()) {
             throw new InvalidSelectorException(
@@ -188,18 +188,18 @@ public final class LabelMatcher {
             // As in PromQL, a dot also matches a line feed.
             Pattern pattern = Pattern.compile(value, Pattern.DOTALL);
             if (pattern.programSize() > PROGRAM_SIZE_MAX) {
-                throw tooMuch(name);
+                throw patternTooLargeError(name);
             }
             return pattern;
         } catch (PatternSyntaxException e) {
             throw new InvalidSelectorException("the pattern \"" + value + "\" for label '" + name
                     + "' is not a valid RE2 regular expression: " + e.getDescription());
         } catch (StackOverflowError e) {
-            throw tooMuch(name); // deep nesting, which the program size does not reveal
+            throw patternTooLargeError(name); // deep nesting, which the program size does not reveal
         }
     }
 
-    private static InvalidSelectorException tooMuch(String name) {
+    private static InvalidSelectorException patternTooLargeError(String name) {
         return new InvalidSelectorException("the pattern for label '" + name
                 + "' would take too long to match: it is too large when its repetitions are written out; make their"
                 + " counts smaller");
@@ -212,11 +212,11 @@ public final class LabelMatcher {
     private static long expandedLength(String pattern) {
         return COUNT.matcher(pattern)
                 .results()
-                .mapToLong(LabelMatcher::largestCount)
+                .mapToLong(LabelMatcher::maxRepeatCount)
                 .reduce(pattern.length(), (length, count) -> Math.min(length * count, EXPANDED_LENGTH_MAX + 1));
     }
 
-    private static long largestCount(MatchResult repetition) {
+    private static long maxRepeatCount(MatchResult repetition) {
         String to = repetition.group(2);
         long from = Long.parseLong(repetition.group(1));
         return Math.max(1, to == null || to.isEmpty() ? from : Math.max(from, Long.parseLong(to)));

@@ -27,21 +27,21 @@ public final class Selection {
     private static final long MATCH_STEPS_MAX = 8_000_000;
 
     /** The maximum number of cached match results, across all patterns. */
-    public static final int REMEMBERED_MAX = 100_000;
+    public static final int CACHE_SIZE_MAX = 100_000;
 
     private final List<LabelMatcher> matchers;
-    private final List<Map<String, Boolean>> known = new ArrayList<>();
+    private final List<Map<String, Boolean>> matchCache = new ArrayList<>();
     private final long stepsMax;
     private long matchStepsMax = Long.MAX_VALUE;
     private long steps;
-    private int remembered;
-    private long groups;
+    private int cacheSize;
+    private long groupsVisited;
 
     /** Creates a selection that may use at most {@code stepsMax} pattern matching steps. */
     public Selection(GroupSelector selector, long stepsMax) {
-        this.matchers = selector.cheapestFirst();
+        this.matchers = selector.matchersByCost();
         this.stepsMax = stepsMax;
-        matchers.forEach(any -> known.add(new HashMap<>()));
+        matchers.forEach(unused -> matchCache.add(new HashMap<>()));
     }
 
     /** Returns a selection that tests a command's selector before the command is appended to the log. */
@@ -52,28 +52,28 @@ public final class Selection {
     }
 
     /** Returns the selected groups, in the order of their keys. */
-    public <G> List<G> from(SortedTree<GroupingKey, G> byKey) throws SelectorTooExpensiveException {
-        List<G> chosen = new ArrayList<>();
+    public <G> List<G> selectFrom(SortedTree<GroupingKey, G> byKey) throws SelectorTooExpensiveException {
+        List<G> selected = new ArrayList<>();
         for (Leaf<GroupingKey, G> leaf : byKey) {
             for (int i = 0; i < leaf.size(); i++) {
-                if (chooses(leaf.key(i))) {
-                    chosen.add(leaf.value(i));
+                if (isSelected(leaf.key(i))) {
+                    selected.add(leaf.value(i));
                 }
             }
         }
-        return chosen;
+        return selected;
     }
 
     /** Returns whether the group with this key is selected. */
-    public boolean chooses(GroupingKey key) throws SelectorTooExpensiveException {
-        return chooses(key.labels());
+    public boolean isSelected(GroupingKey key) throws SelectorTooExpensiveException {
+        return isSelected(key.labels());
     }
 
     /** Returns whether a group or a series with these labels is selected. */
-    public boolean chooses(List<Label> labels) throws SelectorTooExpensiveException {
-        groups++;
+    public boolean isSelected(List<Label> labels) throws SelectorTooExpensiveException {
+        groupsVisited++;
         for (int i = 0; i < matchers.size(); i++) {
-            if (!matches(i, matchers.get(i).valueIn(labels))) {
+            if (!matches(i, matchers.get(i).findLabelValue(labels))) {
                 return false;
             }
         }
@@ -85,35 +85,35 @@ public final class Selection {
         if (!matcher.operator().hasPattern()) {
             return matcher.matches(value);
         }
-        Boolean before = known.get(position).get(value);
-        if (before != null) {
-            return before;
+        Boolean cached = matchCache.get(position).get(value);
+        if (cached != null) {
+            return cached;
         }
-        take(matcher.programSize() * (value.length() + 1L));
+        chargeMatchCost(matcher.programSize() * (value.length() + 1L));
         boolean matches = matcher.matches(value);
-        if (remembered < REMEMBERED_MAX) {
-            known.get(position).put(value, matches);
-            remembered++;
+        if (cacheSize < CACHE_SIZE_MAX) {
+            matchCache.get(position).put(value, matches);
+            cacheSize++;
         }
         return matches;
     }
 
-    private void take(long more) throws SelectorTooExpensiveException {
-        if (more > stepsMax - steps) {
+    private void chargeMatchCost(long cost) throws SelectorTooExpensiveException {
+        if (cost > stepsMax - steps) {
             // This message is part of a log entry's result, so it must not change between versions.
-            throw new SelectorTooExpensiveException("the patterns take too long to match: " + (steps + more)
-                    + " steps for the first " + groups + " groups, at most " + stepsMax
+            throw new SelectorTooExpensiveException("the patterns take too long to match: " + (steps + cost)
+                    + " steps for the first " + groupsVisited + " groups, at most " + stepsMax
                     + " are possible (a match takes the size of the pattern times the length of the value); use simpler"
                     + " patterns, or fewer, or choose among fewer groups by an equality such as job=\"x\", which is"
                     + " looked at first");
         }
-        if (more > matchStepsMax) {
+        if (cost > matchStepsMax) {
             throw new SelectorTooExpensiveException(
-                    "a pattern takes too long to match one very long label value: " + more
+                    "a pattern takes too long to match one very long label value: " + cost
                             + " steps, at most " + matchStepsMax
                             + " are possible (a match takes the size of the pattern times the length of the value); use a simpler"
                             + " pattern, or exclude that group by an equality such as job=\"x\", which is looked at first");
         }
-        steps += more;
+        steps += cost;
     }
 }

@@ -39,19 +39,19 @@ public final class SelectorParser {
     }
 
     /** A parsed search query: label matchers and lowercase search words. */
-    public record Terms(GroupSelector selector, List<String> words) {}
+    public record SearchTerms(GroupSelector selector, List<String> words) {}
 
     /**
      * Parses the matchers in all strings into one selector. An empty list selects every group.
      *
      * @throws InvalidParameterException for the first error, with its position
      */
-    public static GroupSelector selector(List<String> texts) throws InvalidParameterException {
+    public static GroupSelector parseGroupSelector(List<String> texts) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
         for (String text : texts) {
-            matchers.addAll(new SelectorParser(text, false).matchers(false));
+            matchers.addAll(new SelectorParser(text, false).parseMatchers(false));
         }
-        return selectorOf(matchers);
+        return buildSelector(matchers);
     }
 
     /**
@@ -59,41 +59,41 @@ public final class SelectorParser {
      * <code>{"my.metric",a="x"}</code>. A metric name becomes a matcher for {@link #METRIC_NAME}. An empty string
      * yields no matchers.
      */
-    public static GroupSelector series(String text) throws InvalidParameterException {
-        return selectorOf(new SelectorParser(text.strip(), false).nameAndMatchers());
+    public static GroupSelector parseSeriesSelector(String text) throws InvalidParameterException {
+        return buildSelector(new SelectorParser(text.strip(), false).parseNameAndMatchers());
     }
 
-    private List<LabelMatcher> nameAndMatchers() throws InvalidParameterException {
+    private List<LabelMatcher> parseNameAndMatchers() throws InvalidParameterException {
         Matcher name = BARE_METRIC_NAME.matcher(text);
         if (!name.lookingAt() || MATCHER_START.matcher(text).lookingAt()) {
-            return text.isEmpty() ? List.of() : matchers(true);
+            return text.isEmpty() ? List.of() : parseMatchers(true);
         }
-        List<LabelMatcher> matchers = new ArrayList<>(List.of(metricNamed(name.group())));
+        List<LabelMatcher> matchers = new ArrayList<>(List.of(metricNameMatcher(name.group())));
         position = name.end();
-        skipBlanks();
+        skipWhitespace();
         if (text.startsWith("{", position)) {
-            matchers.addAll(matchers(true));
+            matchers.addAll(parseMatchers(true));
         } else if (position < text.length()) {
-            throw expected("'{' or the end; a name with other characters needs quotes, as in {\"my.metric\"}");
+            throw syntaxError("'{' or the end; a name with other characters needs quotes, as in {\"my.metric\"}");
         }
         return matchers;
     }
 
-    private LabelMatcher quotedNameOrMatcher() throws InvalidParameterException {
-        skipBlanks();
+    private LabelMatcher parseQuotedNameOrMatcher() throws InvalidParameterException {
+        skipWhitespace();
         int start = position;
-        if (isQuote()) {
-            String name = string();
-            skipBlanks();
+        if (isAtQuote()) {
+            String name = parseQuotedString();
+            skipWhitespace();
             if (position == text.length() || ",}".indexOf(text.charAt(position)) >= 0) {
-                return metricNamed(name);
+                return metricNameMatcher(name);
             }
             position = start;
         }
-        return matcher();
+        return parseMatcher();
     }
 
-    private static LabelMatcher metricNamed(String name) throws InvalidParameterException {
+    private static LabelMatcher metricNameMatcher(String name) throws InvalidParameterException {
         try {
             return LabelMatcher.of(METRIC_NAME, LabelMatcher.Operator.EQUAL, name);
         } catch (InvalidSelectorException e) {
@@ -102,7 +102,7 @@ public final class SelectorParser {
     }
 
     /** Parses a search query, which consists of matchers and words separated by spaces or commas. */
-    public static Terms search(String text) throws InvalidParameterException {
+    public static SearchTerms parseSearch(String text) throws InvalidParameterException {
         SelectorParser parser = new SelectorParser(text, true);
         List<LabelMatcher> matchers = new ArrayList<>();
         List<String> words = new ArrayList<>();
@@ -111,13 +111,13 @@ public final class SelectorParser {
                     .matcher(text)
                     .region(parser.position, text.length())
                     .lookingAt()) {
-                matchers.add(parser.matcher());
+                matchers.add(parser.parseMatcher());
             } else {
-                words.add((parser.isQuote() ? parser.string() : parser.bare()).toLowerCase(Locale.ROOT));
+                words.add((parser.isAtQuote() ? parser.parseQuotedString() : parser.parseUnquoted()).toLowerCase(Locale.ROOT));
             }
         }
         words.removeIf(String::isEmpty);
-        return new Terms(selectorOf(matchers), words);
+        return new SearchTerms(buildSelector(matchers), words);
     }
 
     /** Skips separators, and returns whether any input remains. */
@@ -128,7 +128,7 @@ public final class SelectorParser {
         return position < text.length();
     }
 
-    private String bare() {
+    private String parseUnquoted() {
         int start = position;
         while (position < text.length() && !isSeparator(text.charAt(position))) {
             position++;
@@ -140,7 +140,7 @@ public final class SelectorParser {
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || ",{}".indexOf(c) >= 0;
     }
 
-    private static GroupSelector selectorOf(List<LabelMatcher> matchers) throws InvalidParameterException {
+    private static GroupSelector buildSelector(List<LabelMatcher> matchers) throws InvalidParameterException {
         try {
             return GroupSelector.of(matchers);
         } catch (InvalidSelectorException e) {
@@ -148,54 +148,54 @@ public final class SelectorParser {
         }
     }
 
-    private List<LabelMatcher> matchers(boolean ofSeries) throws InvalidParameterException {
+    private List<LabelMatcher> parseMatchers(boolean allowsMetricName) throws InvalidParameterException {
         List<LabelMatcher> matchers = new ArrayList<>();
-        boolean braces = takes("{");
-        while (!(braces && takes("}"))) {
-            matchers.add(ofSeries ? quotedNameOrMatcher() : matcher());
-            boolean more = takes(",");
-            if (!more && braces && !takes("}")) {
-                throw expected("',' or '}'");
+        boolean hasBraces = tryConsume("{");
+        while (!(hasBraces && tryConsume("}"))) {
+            matchers.add(allowsMetricName ? parseQuotedNameOrMatcher() : parseMatcher());
+            boolean hasMore = tryConsume(",");
+            if (!hasMore && hasBraces && !tryConsume("}")) {
+                throw syntaxError("',' or '}'");
             }
-            if (!more) {
+            if (!hasMore) {
                 break;
             }
         }
-        skipBlanks();
+        skipWhitespace();
         if (position < text.length()) {
-            throw expected(braces ? "nothing after '}'" : "',' and another matcher");
+            throw syntaxError(hasBraces ? "nothing after '}'" : "',' and another matcher");
         }
         return matchers;
     }
 
-    private LabelMatcher matcher() throws InvalidParameterException {
-        skipBlanks();
-        String name = isQuote() ? string() : identifier();
-        LabelMatcher.Operator operator = operator();
-        skipBlanks();
-        String bare = isSearch && !isQuote() ? bare() : "";
+    private LabelMatcher parseMatcher() throws InvalidParameterException {
+        skipWhitespace();
+        String name = isAtQuote() ? parseQuotedString() : parseIdentifier();
+        LabelMatcher.Operator operator = parseOperator();
+        skipWhitespace();
+        String unquoted = isSearch && !isAtQuote() ? parseUnquoted() : "";
         // A brace after an unquoted value belongs to a pattern, which must not be split.
-        if (bare.isEmpty() ? !isQuote() : text.startsWith("{", position)) {
-            throw expected("a value in quotes, as in " + name + operator.symbol() + "\"value\"");
+        if (unquoted.isEmpty() ? !isAtQuote() : text.startsWith("{", position)) {
+            throw syntaxError("a value in quotes, as in " + name + operator.symbol() + "\"value\"");
         }
         try {
-            return LabelMatcher.of(name, operator, bare.isEmpty() ? string() : bare);
+            return LabelMatcher.of(name, operator, unquoted.isEmpty() ? parseQuotedString() : unquoted);
         } catch (InvalidSelectorException e) {
             throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
-    private String identifier() throws InvalidParameterException {
+    private String parseIdentifier() throws InvalidParameterException {
         int start = position;
         while (position < text.length() && isNamePart(text.charAt(position), position > start)) {
             position++;
         }
         if (position == start) {
-            throw expected("a label name, as in job=\"x\"");
+            throw syntaxError("a label name, as in job=\"x\"");
         }
         if (position < text.length() && text.charAt(position) == '{') {
             throw new InvalidParameterException(
-                    PARAMETER, error("only matchers: groups are selected by grouping labels, not by metric names"));
+                    PARAMETER, formatError("only matchers: groups are selected by grouping labels, not by metric names"));
         }
         return text.substring(start, position);
     }
@@ -204,83 +204,83 @@ public final class SelectorParser {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (digitAllowed && c >= '0' && c <= '9');
     }
 
-    private LabelMatcher.Operator operator() throws InvalidParameterException {
-        if (takes("=~")) {
+    private LabelMatcher.Operator parseOperator() throws InvalidParameterException {
+        if (tryConsume("=~")) {
             return LabelMatcher.Operator.MATCHES;
         }
-        if (takes("!~")) {
+        if (tryConsume("!~")) {
             return LabelMatcher.Operator.NOT_MATCHES;
         }
-        if (takes("!=")) {
+        if (tryConsume("!=")) {
             return LabelMatcher.Operator.NOT_EQUAL;
         }
-        if (takes("=")) {
+        if (tryConsume("=")) {
             return LabelMatcher.Operator.EQUAL;
         }
-        throw expected("=, !=, =~ or !~");
+        throw syntaxError("=, !=, =~ or !~");
     }
 
-    private boolean isQuote() {
+    private boolean isAtQuote() {
         return position < text.length() && "\"'`".indexOf(text.charAt(position)) >= 0;
     }
 
-    private String string() throws InvalidParameterException {
+    private String parseQuotedString() throws InvalidParameterException {
         int start = position;
         char quote = text.charAt(position++);
         StringBuilder value = new StringBuilder();
         while (position < text.length() && text.charAt(position) != quote) {
             char c = text.charAt(position++);
             if (c == '\\' && quote != '`') {
-                value.appendCodePoint(escaped());
+                value.appendCodePoint(parseEscape());
             } else {
                 value.append(c);
             }
         }
         if (position == text.length()) {
             position = start;
-            throw expected("the string that begins here to end with " + quote);
+            throw syntaxError("the string that begins here to end with " + quote);
         }
         position++;
         return value.toString();
     }
 
-    private int escaped() throws InvalidParameterException {
+    private int parseEscape() throws InvalidParameterException {
         char c = position < text.length() ? text.charAt(position++) : ' ';
         return switch (c) {
             case 'n' -> '\n';
             case 't' -> '\t';
             case 'r' -> '\r';
             case '\\', '"', '\'' -> c;
-            case 'x' -> hexadecimal(2);
-            case 'u' -> hexadecimal(4);
-            case 'U' -> hexadecimal(8);
+            case 'x' -> parseHexCodePoint(2);
+            case 'u' -> parseHexCodePoint(4);
+            case 'U' -> parseHexCodePoint(8);
             default -> {
                 position--;
-                throw expected("a known escape; a backslash is written \\\\");
+                throw syntaxError("a known escape; a backslash is written \\\\");
             }
         };
     }
 
-    private int hexadecimal(int digits) throws InvalidParameterException {
+    private int parseHexCodePoint(int digits) throws InvalidParameterException {
         long codePoint = 0;
         for (int i = 0; i < digits; i++) {
             int digit = position < text.length() ? Character.digit(text.charAt(position), 16) : -1;
             if (digit < 0) {
-                throw expected(digits + " hexadecimal digits");
+                throw syntaxError(digits + " hexadecimal digits");
             }
             codePoint = codePoint << 4 | digit;
             position++;
         }
         if (codePoint > Character.MAX_CODE_POINT
                 || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)) {
-            throw expected("a character of Unicode");
+            throw syntaxError("a character of Unicode");
         }
         return (int) codePoint;
     }
 
     /** Consumes {@code symbol} if it is the next token, and returns whether it was. */
-    private boolean takes(String symbol) {
-        skipBlanks();
+    private boolean tryConsume(String symbol) {
+        skipWhitespace();
         if (!text.startsWith(symbol, position)) {
             return false;
         }
@@ -288,17 +288,17 @@ public final class SelectorParser {
         return true;
     }
 
-    private void skipBlanks() {
+    private void skipWhitespace() {
         while (position < text.length() && " \t\n\r".indexOf(text.charAt(position)) >= 0) {
             position++;
         }
     }
 
-    private InvalidParameterException expected(String what) {
-        return new InvalidParameterException(PARAMETER, error(what));
+    private InvalidParameterException syntaxError(String expected) {
+        return new InvalidParameterException(PARAMETER, formatError(expected));
     }
 
-    private String error(String expected) {
+    private String formatError(String expected) {
         String found = position >= text.length()
                 ? "the end"
                 : "\"" + text.substring(position, Math.min(text.length(), position + 20)) + "\"";

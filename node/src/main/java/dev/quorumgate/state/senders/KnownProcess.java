@@ -19,8 +19,8 @@ import java.util.function.LongUnaryOperator;
  *     change
  * @param parent the {@code resource} of the first known process with the same start time (the parent or a sibling), or
  *     0 if there is none
- * @param forgottenNanos the time of the last export before the process was evicted, or 0 if it never was
- * @param run the sequence number of the current run's first export
+ * @param evictedExportNanos the time of the last export before the process was evicted, or 0 if it never was
+ * @param runSequence the sequence number of the current run's first export
  * @param runStartNanos the current run's start time, according to log entry timestamps
  */
 public record KnownProcess(
@@ -29,8 +29,8 @@ public record KnownProcess(
         boolean isNamed,
         long name,
         long parent,
-        long forgottenNanos,
-        long run,
+        long evictedExportNanos,
+        long runSequence,
         long runStartNanos,
         long timeNanos,
         List<Integer> attributes) {
@@ -40,13 +40,13 @@ public record KnownProcess(
      * The window in which exports count as simultaneous. A collector exports its different resources together, whereas
      * a change to one resource arrives later.
      */
-    private static final long TOGETHER_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long SIMULTANEOUS_NANOS = Duration.ofSeconds(1).toNanos();
 
     public static KnownProcess decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);
         List<Integer> attributes = new ArrayList<>();
-        for (int at = FIXED_BYTES; at < encoded.length; at += Integer.BYTES) {
-            attributes.add(in.getInt(at));
+        for (int offset = FIXED_BYTES; offset < encoded.length; offset += Integer.BYTES) {
+            attributes.add(in.getInt(offset));
         }
         return new KnownProcess(
                 in.getLong(),
@@ -68,8 +68,8 @@ public record KnownProcess(
                 .put((byte) (isNamed ? 1 : 0))
                 .putLong(name)
                 .putLong(parent)
-                .putLong(forgottenNanos)
-                .putLong(run)
+                .putLong(evictedExportNanos)
+                .putLong(runSequence)
                 .putLong(runStartNanos)
                 .putLong(timeNanos);
         attributes.forEach(out::putInt);
@@ -80,58 +80,58 @@ public record KnownProcess(
      * Returns whether an export with the same lookup key comes from this process. Attributes may be added or removed,
      * but a changed value requires further proof of identity.
      */
-    public boolean isSenderOf(ExportingProcess sent) {
-        if (sent.resource() == resource || sent.has(Trait.SIBLING)) {
-            return sent.resource() == resource;
+    public boolean isSenderOf(ExportingProcess export) {
+        if (export.resourceHash() == resource || export.has(Trait.SIBLING)) {
+            return export.resourceHash() == resource;
         }
-        if (name != 0 && sent.name() != 0 && name != sent.name()) {
-            return attributes.size() != sent.attributes().size() && !contradicts(sent.attributes());
+        if (name != 0 && export.nameHash() != 0 && name != export.nameHash()) {
+            return attributes.size() != export.attributeHashes().size() && !hasConflictingAttribute(export.attributeHashes());
         }
-        return !contradicts(sent.attributes())
-                || (sent.has(Trait.CERTAIN) && Math.abs(sent.timeNanos() - timeNanos) >= TOGETHER_NANOS);
+        return !hasConflictingAttribute(export.attributeHashes())
+                || (export.has(Trait.CERTAIN) && Math.abs(export.timeNanos() - timeNanos) >= SIMULTANEOUS_NANOS);
     }
 
     /**
      * Returns whether an export comes from a different process that shares this process's start time because of a fork.
      */
-    public boolean isRelativeOf(ExportingProcess sent) {
-        return sent.has(Trait.CUMULATIVE)
-                && sent.has(Trait.NANOSECONDS)
-                && name != sent.name()
-                && timeNanos != sent.timeNanos();
+    public boolean isRelatedByFork(ExportingProcess export) {
+        return export.has(Trait.CUMULATIVE)
+                && export.has(Trait.NANOSECONDS)
+                && name != export.nameHash()
+                && timeNanos != export.timeNanos();
     }
 
-    private boolean contradicts(List<Integer> others) {
+    private boolean hasConflictingAttribute(List<Integer> others) {
         Set<Integer> keys = new HashSet<>();
         attributes.forEach(attribute -> keys.add(attribute >> Short.SIZE));
         return others.stream().anyMatch(other -> keys.contains(other >> Short.SIZE) && !attributes.contains(other));
     }
 
-    public KnownProcess after(ExportingProcess sent) {
-        boolean hasFewer = sent.attributes().size() < attributes.size();
+    public KnownProcess withExport(ExportingProcess export) {
+        boolean hasFewer = export.attributeHashes().size() < attributes.size();
         return new KnownProcess(
                 id,
                 resource,
                 isNamed,
-                hasFewer ? name : sent.name(),
+                hasFewer ? name : export.nameHash(),
                 parent,
-                forgottenNanos,
-                run,
+                evictedExportNanos,
+                runSequence,
                 runStartNanos,
-                Math.max(timeNanos, sent.timeNanos()),
-                hasFewer ? attributes : sent.attributes());
+                Math.max(timeNanos, export.timeNanos()),
+                hasFewer ? attributes : export.attributeHashes());
     }
 
-    public KnownProcess withClusterTimes(LongUnaryOperator map) {
+    public KnownProcess withClusterTimes(LongUnaryOperator mapper) {
         return new KnownProcess(
                 id,
                 resource,
                 isNamed,
                 name,
                 parent,
-                map.applyAsLong(forgottenNanos),
-                run,
-                map.applyAsLong(runStartNanos),
+                mapper.applyAsLong(evictedExportNanos),
+                runSequence,
+                mapper.applyAsLong(runStartNanos),
                 timeNanos,
                 attributes);
     }

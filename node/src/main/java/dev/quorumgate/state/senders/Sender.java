@@ -7,28 +7,28 @@ import java.util.Comparator;
  * The last values of the cumulative OTLP streams that one process started together. Delta exports, a
  * {@link KnownProcess} and its gauge values are stored in the same form. Times are Unix nanoseconds. Immutable.
  *
- * @param share the job's partition, from {@link Senders#shareOf}
+ * @param partition the job's partition, from {@link Senders#partitionOf}
  * @param startNanos the streams' start time by the process's clock, or 0 if eviction needs no tombstone
  * @param seenNanos the timestamp of the log entry that contained the last export
- * @param hasReturned true if the sender may have been evicted before, so a stream without a stored value may already
+ * @param mayHaveBeenEvicted true if the sender may have been evicted before, so a stream without a stored value may already
  *     have been counted
  */
-public record Sender(long id, int share, long startNanos, long seenNanos, boolean hasReturned, StreamValues values) {
+public record Sender(long id, int partition, long startNanos, long seenNanos, boolean mayHaveBeenEvicted, StreamValues values) {
     static final Comparator<Sender> OLDEST_FIRST =
             Comparator.comparingLong(Sender::seenNanos).thenComparingLong(Sender::id);
 
     /** The estimated overhead of a sender's objects and its entries in two trees. */
-    private static final long OWN_BYTES = 160;
+    private static final long OVERHEAD_BYTES = 160;
 
     /**
      * Estimates the size in memory. The estimate determines which senders are evicted, so it is part of the log format.
      */
     public long bytes() {
-        return OWN_BYTES + values.packed().length;
+        return OVERHEAD_BYTES + values.packedBytes().length;
     }
 
     long hash() {
-        long hash = Hash64.mix(Hash64.mix(Hash64.mix(id, share), startNanos), seenNanos);
-        return Hash64.mix(Hash64.mix(hash, hasReturned ? 1 : 0), Hash64.of(values.packed()));
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(id, partition), startNanos), seenNanos);
+        return Hash64.mix(Hash64.mix(hash, mayHaveBeenEvicted ? 1 : 0), Hash64.of(values.packedBytes()));
     }
 }

@@ -18,97 +18,97 @@ import java.util.function.LongUnaryOperator;
 public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, long hash) {
     static final SenderTombstones NONE = new SenderTombstones(SortedTree.empty(Comparator.naturalOrder()), 0, 0);
 
-    private static final int MARK_BYTES = 16;
+    private static final int TOMBSTONE_BYTES = 16;
     private static final int PAGE_BITS = 8;
-    private static final long SHARE_MASK = Senders.SHARES - 1;
+    private static final long PARTITION_MASK = Senders.PARTITIONS - 1;
     private static final long SECOND = 1_000_000_000;
 
     /** A decoded tombstone, with times rounded up to whole seconds. */
-    record Mark(int page, int share, long startNanos, long seenNanos) {}
+    record Tombstone(int page, int partition, long startNanos, long seenNanos) {}
 
     /** Returns the time of an evicted sender's last export, or 0 if the sender has no tombstone. */
-    public long seenNanos(long id) {
-        ByteBuffer page = ByteBuffer.wrap(page(pageOf(id)));
-        for (int at = page.limit() - MARK_BYTES; at >= 0; at -= MARK_BYTES) {
-            if ((page.getLong(at) | SHARE_MASK) == (id | SHARE_MASK)) {
-                return read(pageOf(id), page, at).seenNanos;
+    public long lastExportNanos(long id) {
+        ByteBuffer page = ByteBuffer.wrap(page(pageNumberOf(id)));
+        for (int offset = page.limit() - TOMBSTONE_BYTES; offset >= 0; offset -= TOMBSTONE_BYTES) {
+            if ((page.getLong(offset) | PARTITION_MASK) == (id | PARTITION_MASK)) {
+                return readTombstone(pageNumberOf(id), page, offset).seenNanos;
             }
         }
         return 0;
     }
 
     /** Returns the average page size, which is how much a lookup reads and an update copies. */
-    public long pageBytes() {
+    public long averagePageBytes() {
         return bytes >> PAGE_BITS;
     }
 
-    SenderTombstones with(long id, int share, long startNanos, long seenNanos) {
-        byte[] old = page(pageOf(id));
-        byte[] next = ByteBuffer.allocate(old.length + MARK_BYTES)
+    SenderTombstones with(long id, int partition, long startNanos, long seenNanos) {
+        byte[] old = page(pageNumberOf(id));
+        byte[] next = ByteBuffer.allocate(old.length + TOMBSTONE_BYTES)
                 .put(old)
-                .putLong((id & ~SHARE_MASK) | share)
+                .putLong((id & ~PARTITION_MASK) | partition)
                 .putInt((int) (startNanos / SECOND + 1))
                 .putInt((int) (seenNanos / SECOND + 1))
                 .array();
         return new SenderTombstones(
-                pages.with(pageOf(id), next), bytes + MARK_BYTES, hash + Hash64.of(next, old.length, next.length));
+                pages.with(pageNumberOf(id), next), bytes + TOMBSTONE_BYTES, hash + Hash64.of(next, old.length, next.length));
     }
 
     /** Returns a copy with a page of tombstones loaded from storage. */
-    SenderTombstones withPage(int number, byte[] page) {
+    SenderTombstones withPage(int pageNumber, byte[] page) {
         long sum = hash;
-        for (int at = 0; at < page.length; at += MARK_BYTES) {
-            sum += Hash64.of(page, at, at + MARK_BYTES);
+        for (int offset = 0; offset < page.length; offset += TOMBSTONE_BYTES) {
+            sum += Hash64.of(page, offset, offset + TOMBSTONE_BYTES);
         }
-        return new SenderTombstones(pages.with(number, page), bytes + page.length, sum);
+        return new SenderTombstones(pages.with(pageNumber, page), bytes + page.length, sum);
     }
 
     /** Returns a copy of an encoded page with the function applied to each timestamp, in Unix seconds. */
-    public static byte[] withTimes(byte[] page, LongUnaryOperator map) {
+    public static byte[] mapTimestamps(byte[] page, LongUnaryOperator mapper) {
         ByteBuffer next = ByteBuffer.wrap(page.clone());
-        for (int at = 0; at < page.length; at += Integer.BYTES) {
-            if (at % MARK_BYTES >= Long.BYTES) {
-                next.putInt(at, (int) map.applyAsLong(Integer.toUnsignedLong(next.getInt(at)) - 1) + 1);
+        for (int offset = 0; offset < page.length; offset += Integer.BYTES) {
+            if (offset % TOMBSTONE_BYTES >= Long.BYTES) {
+                next.putInt(offset, (int) mapper.applyAsLong(Integer.toUnsignedLong(next.getInt(offset)) - 1) + 1);
             }
         }
         return next.array();
     }
 
     /** Returns the oldest tombstone. The table must not be empty. */
-    Mark oldest() {
-        Mark oldest = null;
+    Tombstone findOldest() {
+        Tombstone oldest = null;
         for (Leaf<Integer, byte[]> leaf : pages) {
             for (int i = 0; i < leaf.size(); i++) {
-                Mark first = read(leaf.key(i), ByteBuffer.wrap(leaf.value(i)), 0);
+                Tombstone first = readTombstone(leaf.key(i), ByteBuffer.wrap(leaf.value(i)), 0);
                 oldest = oldest == null || first.seenNanos < oldest.seenNanos ? first : oldest;
             }
         }
         return Objects.requireNonNull(oldest);
     }
 
-    SenderTombstones withoutFirstOf(int number) {
-        byte[] old = page(number);
+    SenderTombstones withoutOldestInPage(int pageNumber) {
+        byte[] old = page(pageNumber);
         return new SenderTombstones(
-                old.length == MARK_BYTES
-                        ? pages.without(number)
-                        : pages.with(number, Arrays.copyOfRange(old, MARK_BYTES, old.length)),
-                bytes - MARK_BYTES,
-                hash - Hash64.of(old, 0, MARK_BYTES));
+                old.length == TOMBSTONE_BYTES
+                        ? pages.without(pageNumber)
+                        : pages.with(pageNumber, Arrays.copyOfRange(old, TOMBSTONE_BYTES, old.length)),
+                bytes - TOMBSTONE_BYTES,
+                hash - Hash64.of(old, 0, TOMBSTONE_BYTES));
     }
 
-    private static Mark read(int number, ByteBuffer page, int at) {
-        return new Mark(
-                number,
-                (int) (page.getLong(at) & SHARE_MASK),
-                SECOND * Integer.toUnsignedLong(page.getInt(at + Long.BYTES)),
-                SECOND * Integer.toUnsignedLong(page.getInt(at + Long.BYTES + Integer.BYTES)));
+    private static Tombstone readTombstone(int pageNumber, ByteBuffer page, int offset) {
+        return new Tombstone(
+                pageNumber,
+                (int) (page.getLong(offset) & PARTITION_MASK),
+                SECOND * Integer.toUnsignedLong(page.getInt(offset + Long.BYTES)),
+                SECOND * Integer.toUnsignedLong(page.getInt(offset + Long.BYTES + Integer.BYTES)));
     }
 
-    private byte[] page(int number) {
-        return Objects.requireNonNullElse(pages.get(number), new byte[0]);
+    private byte[] page(int pageNumber) {
+        return Objects.requireNonNullElse(pages.get(pageNumber), new byte[0]);
     }
 
-    private static int pageOf(long id) {
+    private static int pageNumberOf(long id) {
         return (int) (id >>> (Long.SIZE - PAGE_BITS));
     }
 }

@@ -24,153 +24,153 @@ public final class Senders {
             0);
 
     /** The number of partitions, which is fixed because a partition can never be removed. */
-    static final int SHARES = 1024;
+    static final int PARTITIONS = 1024;
 
     /** The inactivity after which a sender is evicted first, regardless of its partition. */
-    private static final long SILENT_NANOS = Duration.ofHours(1).toNanos();
+    private static final long INACTIVE_NANOS = Duration.ofHours(1).toNanos();
 
-    private static final Share UNUSED = new Share(SortedTree.empty(Sender.OLDEST_FIRST), 0, Forgotten.NONE);
+    private static final Partition EMPTY_PARTITION = new Partition(SortedTree.empty(Sender.OLDEST_FIRST), 0, EvictionWatermarks.NONE);
 
     private final SortedTree<Long, Sender> byId;
-    private final SortedTree<Integer, Share> shares;
-    private final SenderTombstones marks;
+    private final SortedTree<Integer, Partition> partitions;
+    private final SenderTombstones tombstones;
     private final long bytes;
     private final long hash;
 
     /** The senders of the jobs that hash to one partition. */
-    public record Share(SortedTree<Sender, Boolean> oldestFirst, long bytes, Forgotten forgotten) {}
+    public record Partition(SortedTree<Sender, Boolean> oldestFirst, long bytes, EvictionWatermarks watermarks) {}
 
     /**
      * The latest start time and latest export time among a partition's evicted cumulative senders that have no
      * tombstone.
      */
-    public record Forgotten(long startNanos, long seenNanos) {
-        static final Forgotten NONE = new Forgotten(0, 0);
+    public record EvictionWatermarks(long startNanos, long seenNanos) {
+        static final EvictionWatermarks NONE = new EvictionWatermarks(0, 0);
 
-        private long hash(int share) {
-            return startNanos == 0 ? 0 : Hash64.mix(Hash64.mix(share, startNanos), seenNanos);
+        private long hash(int partition) {
+            return startNanos == 0 ? 0 : Hash64.mix(Hash64.mix(partition, startNanos), seenNanos);
         }
     }
 
     private Senders(
             SortedTree<Long, Sender> byId,
-            SortedTree<Integer, Share> shares,
-            SenderTombstones marks,
+            SortedTree<Integer, Partition> partitions,
+            SenderTombstones tombstones,
             long bytes,
             long hash) {
-        this.marks = marks;
+        this.tombstones = tombstones;
         this.byId = byId;
-        this.shares = shares;
+        this.partitions = partitions;
         this.bytes = bytes;
         this.hash = hash;
     }
 
-    public static int shareOf(String job) {
-        return Math.floorMod(Hash64.of(job), SHARES);
+    public static int partitionOf(String job) {
+        return Math.floorMod(Hash64.of(job), PARTITIONS);
     }
 
     public SortedTree<Long, Sender> byId() {
         return byId;
     }
 
-    public SortedTree<Integer, Share> shares() {
-        return shares;
+    public SortedTree<Integer, Partition> partitions() {
+        return partitions;
     }
 
-    public SenderTombstones marks() {
-        return marks;
+    public SenderTombstones tombstones() {
+        return tombstones;
     }
 
     /** Returns the estimated size of all senders and tombstones. */
     public long bytes() {
-        return bytes + marks.bytes();
+        return bytes + tombstones.bytes();
     }
 
     public long hash() {
-        return hash + marks.hash();
+        return hash + tombstones.hash();
     }
 
     /**
      * Returns whether an unknown sender may have been evicted earlier. The stream's age is checked too, in case the
      * sender's clock is ahead.
      */
-    public boolean mayHaveForgotten(int share, StreamIds stream, long nowNanos) {
-        long until = share(share).forgotten.startNanos;
+    public boolean mayHaveEvicted(int partition, StreamIds stream, long nowNanos) {
+        long startWatermark = partitionAt(partition).watermarks.startNanos;
         long age = Math.max(0, stream.timeNanos() - stream.startNanos());
-        return until > 0 && Math.min(stream.startNanos(), nowNanos - age) <= until;
+        return startWatermark > 0 && Math.min(stream.startNanos(), nowNanos - age) <= startWatermark;
     }
 
     /** Returns the latest export time among a partition's evicted senders that have no tombstone. */
-    public long forgottenUntil(int share) {
-        return share(share).forgotten.seenNanos;
+    public long exportWatermarkNanos(int partition) {
+        return partitionAt(partition).watermarks.seenNanos;
     }
 
     /** Returns a copy with a page of tombstones loaded from storage. */
-    public Senders withMarks(int number, byte[] page) {
-        return withMarks(marks.withPage(number, page));
+    public Senders withTombstonePage(int number, byte[] page) {
+        return withTombstones(tombstones.withPage(number, page));
     }
 
-    private Senders withMarks(SenderTombstones next) {
-        return new Senders(byId, shares, next, bytes, hash);
+    private Senders withTombstones(SenderTombstones next) {
+        return new Senders(byId, partitions, next, bytes, hash);
     }
 
     /** Returns a copy without the sender, leaving no tombstone. */
     public Senders without(long id) {
         Sender old = byId.get(id);
-        return old == null ? this : changed(old, -1, byId.without(id));
+        return old == null ? this : addOrRemove(old, -1, byId.without(id));
     }
 
     /** Returns a copy with the sender added, replacing any sender with the same ID. */
     public Senders with(Sender sender) {
         Sender old = byId.get(sender.id());
-        Senders rest = old == null ? this : changed(old, -1, byId);
-        return rest.changed(sender, 1, byId.with(sender.id(), sender));
+        Senders rest = old == null ? this : addOrRemove(old, -1, byId);
+        return rest.addOrRemove(sender, 1, byId.with(sender.id(), sender));
     }
 
     /** Returns a copy in which a partition's eviction watermarks are at least the given times. */
-    public Senders withForgotten(int number, long startNanos, long seenNanos) {
-        Share share = share(number);
-        Forgotten next = new Forgotten(
-                Math.max(share.forgotten.startNanos, startNanos), Math.max(share.forgotten.seenNanos, seenNanos));
+    public Senders raiseWatermarks(int number, long startNanos, long seenNanos) {
+        Partition partition = partitionAt(number);
+        EvictionWatermarks next = new EvictionWatermarks(
+                Math.max(partition.watermarks.startNanos, startNanos), Math.max(partition.watermarks.seenNanos, seenNanos));
         return new Senders(
                 byId,
-                shares.with(number, new Share(share.oldestFirst, share.bytes, next)),
-                marks,
+                partitions.with(number, new Partition(partition.oldestFirst, partition.bytes, next)),
+                tombstones,
                 bytes,
-                hash + next.hash(number) - share.forgotten.hash(number));
+                hash + next.hash(number) - partition.watermarks.hash(number));
     }
 
     /**
      * Evicts the oldest sender overall if it is inactive, and otherwise the oldest sender of the largest partition. If
      * tombstones use over a quarter of the memory, evicts the oldest tombstone instead. The table must not be empty.
      */
-    public Senders withoutOne(long nowNanos, boolean leavesMark) {
-        if (4 * marks.bytes() > bytes()) {
-            SenderTombstones.Mark mark = marks.oldest();
-            return withMarks(marks.withoutFirstOf(mark.page()))
-                    .withForgotten(mark.share(), mark.startNanos(), mark.seenNanos());
+    public Senders evictOne(long nowNanos, boolean leavesTombstone) {
+        if (4 * tombstones.bytes() > bytes()) {
+            SenderTombstones.Tombstone tombstone = tombstones.findOldest();
+            return withTombstones(tombstones.withoutOldestInPage(tombstone.page()))
+                    .raiseWatermarks(tombstone.partition(), tombstone.startNanos(), tombstone.seenNanos());
         }
         Sender oldest = null;
-        Share largest = UNUSED;
-        for (Leaf<Integer, Share> leaf : shares) {
+        Partition largest = EMPTY_PARTITION;
+        for (Leaf<Integer, Partition> leaf : partitions) {
             for (int i = 0; i < leaf.size(); i++) {
                 Sender first = leaf.value(i).oldestFirst.firstKey();
                 oldest = first != null && (oldest == null || first.seenNanos() < oldest.seenNanos()) ? first : oldest;
                 largest = leaf.value(i).bytes > largest.bytes ? leaf.value(i) : largest;
             }
         }
-        Sender gone = oldest != null && nowNanos - oldest.seenNanos() > SILENT_NANOS
+        Sender evicted = oldest != null && nowNanos - oldest.seenNanos() > INACTIVE_NANOS
                 ? oldest
                 : Objects.requireNonNull(largest.oldestFirst.firstKey());
-        Senders rest = without(gone.id());
-        if (gone.startNanos() == 0) {
+        Senders rest = without(evicted.id());
+        if (evicted.startNanos() == 0) {
             return rest;
         }
         // Cap the start time, so that a fast clock cannot make future senders look evicted.
-        long start = Math.min(gone.startNanos(), gone.seenNanos());
-        return leavesMark
-                ? rest.withMarks(marks.with(gone.id(), gone.share(), start, gone.seenNanos()))
-                : rest.withForgotten(gone.share(), start, gone.seenNanos());
+        long start = Math.min(evicted.startNanos(), evicted.seenNanos());
+        return leavesTombstone
+                ? rest.withTombstones(tombstones.with(evicted.id(), evicted.partition(), start, evicted.seenNanos()))
+                : rest.raiseWatermarks(evicted.partition(), start, evicted.seenNanos());
     }
 
     /**
@@ -178,21 +178,21 @@ public final class Senders {
      *
      * @param sign 1 to add the sender, or -1 to remove it
      */
-    private Senders changed(Sender sender, int sign, SortedTree<Long, Sender> nextById) {
-        Share share = share(sender.share());
-        Share next = new Share(
-                sign > 0 ? share.oldestFirst.with(sender, true) : share.oldestFirst.without(sender),
-                share.bytes + sign * sender.bytes(),
-                share.forgotten);
+    private Senders addOrRemove(Sender sender, int sign, SortedTree<Long, Sender> nextById) {
+        Partition partition = partitionAt(sender.partition());
+        Partition next = new Partition(
+                sign > 0 ? partition.oldestFirst.with(sender, true) : partition.oldestFirst.without(sender),
+                partition.bytes + sign * sender.bytes(),
+                partition.watermarks);
         return new Senders(
                 nextById,
-                shares.with(sender.share(), next),
-                marks,
+                partitions.with(sender.partition(), next),
+                tombstones,
                 bytes + sign * sender.bytes(),
                 hash + sign * sender.hash());
     }
 
-    private Share share(int number) {
-        return Objects.requireNonNullElse(shares.get(number), UNUSED);
+    private Partition partitionAt(int number) {
+        return Objects.requireNonNullElse(partitions.get(number), EMPTY_PARTITION);
     }
 }

@@ -16,26 +16,26 @@ public final class StreamValues {
 
     private static final int INDEX_BYTES = Long.BYTES + Integer.BYTES;
 
-    private final byte[] packed;
+    private final byte[] packedBytes;
 
-    /** Wraps an array in the format of {@link #packed}. The array must not be modified afterwards. */
-    public StreamValues(byte[] packed) {
-        this.packed = packed;
+    /** Wraps an array in the format of {@link #packedBytes}. The array must not be modified afterwards. */
+    public StreamValues(byte[] packedBytes) {
+        this.packedBytes = packedBytes;
     }
 
     /** Returns the backing array, which the caller must not modify. */
-    public byte[] packed() {
-        return packed;
+    public byte[] packedBytes() {
+        return packedBytes;
     }
 
     public int size() {
-        return ByteBuffer.wrap(packed).getInt(0);
+        return ByteBuffer.wrap(packedBytes).getInt(0);
     }
 
     /** Returns the value of a stream; null if there is none. */
     public byte @Nullable [] get(long id) {
-        int position = firstFrom(id);
-        return position < size() && id(position) == id ? value(position) : null;
+        int position = ceilingIndex(id);
+        return position < size() && idAt(position) == id ? valueAt(position) : null;
     }
 
     /** Returns a copy with the given streams' values added or replaced. */
@@ -44,32 +44,32 @@ public final class StreamValues {
             return this;
         }
         int size = size();
-        int valueBytes = end(size - 1);
-        for (Map.Entry<Long, byte[]> each : changed.entrySet()) {
-            byte[] old = get(each.getKey());
+        int valueBytes = valueEndOffset(size - 1);
+        for (Map.Entry<Long, byte[]> entry : changed.entrySet()) {
+            byte[] old = get(entry.getKey());
             size += old == null ? 1 : 0;
-            valueBytes += each.getValue().length - (old == null ? 0 : old.length);
+            valueBytes += entry.getValue().length - (old == null ? 0 : old.length);
         }
         Writer next = new Writer(size, valueBytes);
         int position = 0;
-        for (Map.Entry<Long, byte[]> each : changed.entrySet()) {
-            for (int until = firstFrom(each.getKey()); position < until; position++) {
-                next.add(id(position), value(position));
+        for (Map.Entry<Long, byte[]> entry : changed.entrySet()) {
+            for (int until = ceilingIndex(entry.getKey()); position < until; position++) {
+                next.add(idAt(position), valueAt(position));
             }
-            position += position < size() && id(position) == each.getKey() ? 1 : 0;
-            next.add(each.getKey(), each.getValue());
+            position += position < size() && idAt(position) == entry.getKey() ? 1 : 0;
+            next.add(entry.getKey(), entry.getValue());
         }
         for (; position < size(); position++) {
-            next.add(id(position), value(position));
+            next.add(idAt(position), valueAt(position));
         }
         return new StreamValues(next.bytes.array());
     }
 
-    private int firstFrom(long id) {
+    private int ceilingIndex(long id) {
         int low = 0;
         for (int high = size(); low < high; ) {
             int middle = (low + high) >>> 1;
-            if (id(middle) < id) {
+            if (idAt(middle) < id) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -78,36 +78,36 @@ public final class StreamValues {
         return low;
     }
 
-    private long id(int position) {
-        return ByteBuffer.wrap(packed).getLong(indexAt(position));
+    private long idAt(int position) {
+        return ByteBuffer.wrap(packedBytes).getLong(indexEntryOffset(position));
     }
 
-    private int end(int position) {
-        return position < 0 ? 0 : ByteBuffer.wrap(packed).getInt(indexAt(position) + Long.BYTES);
+    private int valueEndOffset(int position) {
+        return position < 0 ? 0 : ByteBuffer.wrap(packedBytes).getInt(indexEntryOffset(position) + Long.BYTES);
     }
 
     /** Returns the value at a position below {@link #size}. */
-    public byte[] value(int position) {
-        int first = indexAt(size());
-        return Arrays.copyOfRange(packed, first + end(position - 1), first + end(position));
+    public byte[] valueAt(int position) {
+        int valuesOffset = indexEntryOffset(size());
+        return Arrays.copyOfRange(packedBytes, valuesOffset + valueEndOffset(position - 1), valuesOffset + valueEndOffset(position));
     }
 
-    private static int indexAt(int position) {
+    private static int indexEntryOffset(int position) {
         return Integer.BYTES + INDEX_BYTES * position;
     }
 
     private static final class Writer {
         private final ByteBuffer bytes;
-        private final int first;
+        private final int valuesOffset;
         private int end;
 
         Writer(int size, int valueBytes) {
-            this.first = indexAt(size);
-            this.bytes = ByteBuffer.allocate(first + valueBytes).putInt(size);
+            this.valuesOffset = indexEntryOffset(size);
+            this.bytes = ByteBuffer.allocate(valuesOffset + valueBytes).putInt(size);
         }
 
         void add(long id, byte[] value) {
-            bytes.put(first + end, value);
+            bytes.put(valuesOffset + end, value);
             end += value.length;
             bytes.putLong(id).putInt(end);
         }
@@ -115,16 +115,16 @@ public final class StreamValues {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof StreamValues that && Arrays.equals(packed, that.packed);
+        return other instanceof StreamValues that && Arrays.equals(packedBytes, that.packedBytes);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(packed);
+        return Arrays.hashCode(packedBytes);
     }
 
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(packed);
+        return HexFormat.of().formatHex(packedBytes);
     }
 }

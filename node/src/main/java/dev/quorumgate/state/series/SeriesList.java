@@ -13,7 +13,7 @@ import java.util.List;
  * value. Not thread-safe.
  */
 final class SeriesList {
-    static final Comparator<byte[]> ORDER = (a, b) -> Arrays.equals(a, b) ? 0 : at(a).compareLabels(at(b));
+    static final Comparator<byte[]> ORDER = (a, b) -> Arrays.equals(a, b) ? 0 : cursorAt(a).compareLabels(cursorAt(b));
 
     private static final byte[] NO_VALUE = {};
 
@@ -39,11 +39,11 @@ final class SeriesList {
     }
 
     static byte[] labelsOf(MetricCursor metric) {
-        return MetricFamily.Builder.withValue(metric, NO_VALUE);
+        return MetricFamily.Builder.encodeWithValue(metric, NO_VALUE);
     }
 
     /** Returns a cursor positioned on an encoded label set. */
-    static MetricCursor at(byte[] labels) {
+    static MetricCursor cursorAt(byte[] labels) {
         MetricCursor cursor = new MetricCursor(labels);
         cursor.nextMetric();
         return cursor;
@@ -59,34 +59,34 @@ final class SeriesList {
     }
 
     /** Returns the union of both lists. For equal labels, the value in {@code other} wins. */
-    SeriesList overlaidWith(SeriesList other) {
-        SeriesList both = new SeriesList();
-        int own = 0;
+    SeriesList merge(SeriesList other) {
+        SeriesList merged = new SeriesList();
+        int index = 0;
         for (int i = 0; i < other.size(); i++) {
             int order = -1;
-            for (; own < size() && (order = ORDER.compare(labels.get(own), other.labels.get(i))) < 0; own++) {
-                both.add(labels.get(own), values.get(own));
+            for (; index < size() && (order = ORDER.compare(labels.get(index), other.labels.get(i))) < 0; index++) {
+                merged.add(labels.get(index), values.get(index));
             }
-            both.add(order == 0 ? labels.get(own++) : other.labels.get(i), other.values.get(i));
+            merged.add(order == 0 ? labels.get(index++) : other.labels.get(i), other.values.get(i));
         }
-        for (; own < size(); own++) {
-            both.add(labels.get(own), values.get(own));
+        for (; index < size(); index++) {
+            merged.add(labels.get(index), values.get(index));
         }
-        return both;
+        return merged;
     }
 
     /** Returns the series whose labels are also in the other list. */
-    SeriesList among(SeriesList other) {
+    SeriesList intersect(SeriesList other) {
         SeriesList common = new SeriesList();
-        int own = 0;
+        int index = 0;
         for (byte[] wanted : other.labels) {
             int order = -1;
-            while (own < size() && (order = ORDER.compare(labels.get(own), wanted)) < 0) {
-                own++;
+            while (index < size() && (order = ORDER.compare(labels.get(index), wanted)) < 0) {
+                index++;
             }
             if (order == 0) {
-                common.add(labels.get(own), values.get(own));
-                own++;
+                common.add(labels.get(index), values.get(index));
+                index++;
             }
         }
         return common;

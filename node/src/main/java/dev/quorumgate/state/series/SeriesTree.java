@@ -27,11 +27,11 @@ public final class SeriesTree {
     public static final SeriesTree EMPTY = of(new SeriesList());
 
     /** If an update affects at least one in this many series, a full scan is faster than individual lookups. */
-    private static final int DENSE = 8;
+    private static final int FULL_SCAN_RATIO = 8;
 
-    private static final int SEARCH_STEPS = 12;
-    private static final int SEARCHED_BYTES_PER_STEP = 8;
-    private static final int PASSED_BYTES_PER_STEP = 64;
+    private static final int SEARCH_UNITS = 12;
+    private static final int SEARCHED_BYTES_PER_UNIT = 8;
+    private static final int SCANNED_BYTES_PER_UNIT = 64;
 
     private final SortedTree<byte[], SeriesValue> byLabels;
     private final long byteCount;
@@ -55,12 +55,12 @@ public final class SeriesTree {
 
     /** Builds a tree from a family, giving every series the same renewal time. */
     public static SeriesTree of(MetricFamily family, long renewedNanos, LongConsumer work) {
-        work.accept(stepsToPass(family.metricCount(), family.byteCount()));
+        work.accept(workToScan(family.metricCount(), family.byteCount()));
         return of(SeriesList.of(family, renewedNanos));
     }
 
     /** Builds a tree from stored {@link #byLabels} entries, which may be in any order. */
-    public static SeriesTree restored(List<Map.Entry<byte[], SeriesValue>> stored) {
+    public static SeriesTree fromStored(List<Map.Entry<byte[], SeriesValue>> stored) {
         SeriesList list = new SeriesList();
         stored.stream()
                 .sorted(Map.Entry.comparingByKey(SeriesList.ORDER))
@@ -91,22 +91,22 @@ public final class SeriesTree {
     }
 
     /** Returns the series as a family, without copying them. */
-    public MetricFamily family(FamilyMetadata metadata) {
-        return MetricFamily.ofParts(
-                metadata, () -> new Metrics(byLabels.iterator(), metadata.type()), size(), byteCount);
+    public MetricFamily asFamily(FamilyMetadata metadata) {
+        return MetricFamily.ofChunks(
+                metadata, () -> new MetricIterator(byLabels.iterator(), metadata.type()), size(), byteCount);
     }
 
     /** Returns whether the tree contains a series with the labels of the cursor's current metric. */
-    public boolean has(MetricCursor metric) {
+    public boolean contains(MetricCursor metric) {
         return byLabels.get(SeriesList.labelsOf(metric)) != null;
     }
 
     /** Returns the series whose labels are in {@code wanted}. */
-    public SeriesTree among(MetricFamily wanted, LongConsumer work) {
-        work.accept(stepsFor(wanted.metricCount(), wanted.byteCount()));
+    public SeriesTree intersect(MetricFamily wanted, LongConsumer work) {
+        work.accept(estimateWork(wanted.metricCount(), wanted.byteCount()));
         SeriesList list = SeriesList.of(wanted, 0);
-        if (isDense(wanted.metricCount())) {
-            return of(SeriesList.of(byLabels).among(list));
+        if (isFullScanFaster(wanted.metricCount())) {
+            return of(SeriesList.of(byLabels).intersect(list));
         }
         SeriesList found = new SeriesList();
         for (byte[] labels : list.labels) {
@@ -119,15 +119,15 @@ public final class SeriesTree {
     }
 
     /** Returns the leading series, up to and including the series that reaches the count or size limit. */
-    public SeriesTree first(int countMax, long bytesMax) {
-        SeriesList first = new SeriesList();
+    public SeriesTree limit(int countMax, long bytesMax) {
+        SeriesList prefix = new SeriesList();
         long bytes = 0;
         for (Leaf<byte[], SeriesValue> leaf : byLabels) {
             for (int i = 0; i < leaf.size(); i++) {
-                first.add(leaf.key(i), leaf.value(i));
+                prefix.add(leaf.key(i), leaf.value(i));
                 bytes += bytesOf(leaf.key(i), leaf.value(i));
-                if (first.size() >= countMax || bytes >= bytesMax) {
-                    return of(first);
+                if (prefix.size() >= countMax || bytes >= bytesMax) {
+                    return of(prefix);
                 }
             }
         }
@@ -135,7 +135,7 @@ public final class SeriesTree {
     }
 
     /** Returns the series whose renewal time satisfies the predicate. Scans the whole tree. */
-    public SeriesTree withTime(LongPredicate isKept) {
+    public SeriesTree filterByRenewalTime(LongPredicate isKept) {
         SeriesList kept = new SeriesList();
         byLabels.forEachEntry((labels, value) -> {
             if (isKept.test(value.renewedNanos())) {
@@ -146,11 +146,11 @@ public final class SeriesTree {
     }
 
     /** Returns the series that are not in {@code before}. Fast if this tree was derived from {@code before}. */
-    public SeriesTree addedSince(SeriesTree before) {
+    public SeriesTree seriesAddedSince(SeriesTree before) {
         SeriesList added = new SeriesList();
-        byLabels.visitDifferences(before.byLabels, (labels, old, now) -> {
-            if (old == null && now != null) {
-                added.add(labels, now);
+        byLabels.visitDifferences(before.byLabels, (labels, old, current) -> {
+            if (old == null && current != null) {
+                added.add(labels, current);
             }
         });
         return of(added);
@@ -161,10 +161,10 @@ public final class SeriesTree {
         if (size() == 0) {
             return changed;
         }
-        work.accept(stepsFor(changed.size(), changed.byteCount));
+        work.accept(estimateWork(changed.size(), changed.byteCount));
         SeriesList list = SeriesList.of(changed.byLabels);
-        if (isDense(changed.size())) {
-            return of(SeriesList.of(byLabels).overlaidWith(list));
+        if (isFullScanFaster(changed.size())) {
+            return of(SeriesList.of(byLabels).merge(list));
         }
         SeriesTree next = this;
         for (int i = 0; i < list.size(); i++) {
@@ -188,43 +188,43 @@ public final class SeriesTree {
     }
 
     private SeriesTree with(byte[] labels, SeriesValue value) {
-        TreePath<byte[], SeriesValue> slot = byLabels.slot(labels);
+        TreePath<byte[], SeriesValue> slot = byLabels.findPath(labels);
         SeriesValue old = slot.value();
         return new SeriesTree(
-                slot.with(value),
+                slot.withValue(value),
                 byteCount + bytesOf(labels, value) - (old == null ? 0 : bytesOf(labels, old)),
                 hash + hashOf(labels, value) - (old == null ? 0 : hashOf(labels, old)));
     }
 
     /** Returns a copy without the given series, which must be a subset of this tree. */
-    public SeriesTree without(SeriesTree own, LongConsumer work) {
-        work.accept(stepsToSearch(own.size(), own.byteCount));
+    public SeriesTree without(SeriesTree subset, LongConsumer work) {
+        work.accept(workToSearch(subset.size(), subset.byteCount));
         SortedTree<byte[], SeriesValue> rest = byLabels;
-        for (byte[] labels : SeriesList.of(own.byLabels).labels) {
+        for (byte[] labels : SeriesList.of(subset.byLabels).labels) {
             rest = rest.without(labels);
         }
-        return new SeriesTree(rest, byteCount - own.byteCount, hash - own.hash);
+        return new SeriesTree(rest, byteCount - subset.byteCount, hash - subset.hash);
     }
 
-    private boolean isDense(int count) {
-        return (long) count * DENSE >= size();
+    private boolean isFullScanFaster(int count) {
+        return (long) count * FULL_SCAN_RATIO >= size();
     }
 
-    private long stepsFor(int count, long bytes) {
-        return isDense(count) ? stepsToPass(size(), byteCount) + count : stepsToSearch(count, bytes);
+    private long estimateWork(int count, long bytes) {
+        return isFullScanFaster(count) ? workToScan(size(), byteCount) + count : workToSearch(count, bytes);
     }
 
     /** Returns the work units needed to look up {@code count} series with a total size of {@code bytes}. */
-    public static long stepsToSearch(int count, long bytes) {
-        return (long) SEARCH_STEPS * count + bytes / SEARCHED_BYTES_PER_STEP;
+    public static long workToSearch(int count, long bytes) {
+        return (long) SEARCH_UNITS * count + bytes / SEARCHED_BYTES_PER_UNIT;
     }
 
-    private static long stepsToPass(int count, long bytes) {
-        return count + bytes / PASSED_BYTES_PER_STEP;
+    private static long workToScan(int count, long bytes) {
+        return count + bytes / SCANNED_BYTES_PER_UNIT;
     }
 
     private static long bytesOf(byte[] labels, SeriesValue value) {
-        MetricCursor metric = SeriesList.at(labels);
+        MetricCursor metric = SeriesList.cursorAt(labels);
         int size = labels.length - metric.labelsStart() + value.fields().length;
         return 1L + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
     }
@@ -234,13 +234,13 @@ public final class SeriesTree {
     }
 
     /** Iterates over the series, encoding each label set and value as one metric. */
-    private static final class Metrics implements Iterator<byte[]> {
+    private static final class MetricIterator implements Iterator<byte[]> {
         private final Iterator<Leaf<byte[], SeriesValue>> leaves;
         private final MetricType type;
         private @Nullable Leaf<byte[], SeriesValue> leaf;
         private int position;
 
-        Metrics(Iterator<Leaf<byte[], SeriesValue>> leaves, MetricType type) {
+        MetricIterator(Iterator<Leaf<byte[], SeriesValue>> leaves, MetricType type) {
             this.leaves = leaves;
             this.type = type;
         }
@@ -256,8 +256,8 @@ public final class SeriesTree {
                 leaf = leaves.next();
                 position = 0;
             }
-            MetricCursor labels = SeriesList.at(leaf.key(position));
-            return MetricFamily.Builder.withValue(labels, leaf.value(position++).fieldsAs(type));
+            MetricCursor labels = SeriesList.cursorAt(leaf.key(position));
+            return MetricFamily.Builder.encodeWithValue(labels, leaf.value(position++).fieldsForType(type));
         }
     }
 }

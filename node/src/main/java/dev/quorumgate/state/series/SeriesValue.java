@@ -31,8 +31,8 @@ public final class SeriesValue {
      * Returns the encoded fields, converted to the given type if they are untyped. When a family gains a type, its
      * values are converted on read, because there may be millions.
      */
-    byte[] fieldsAs(MetricType type) {
-        if (type == MetricType.UNTYPED || !type.isPlain() || fields[0] != MetricType.UNTYPED.valueTag()) {
+    byte[] fieldsForType(MetricType type) {
+        if (type == MetricType.UNTYPED || !type.isScalar() || fields[0] != MetricType.UNTYPED.valueTag()) {
             return fields;
         }
         byte[] typed = fields.clone();

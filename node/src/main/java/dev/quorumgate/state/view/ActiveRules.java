@@ -32,49 +32,49 @@ public record ActiveRules(
 
     /** The number of groups and series that count against a rule's limits. */
     public record Usage(long groups, long series) {
-        public Usage plus(Usage more) {
-            return new Usage(groups + more.groups, series + more.series);
+        public Usage plus(Usage other) {
+            return new Usage(groups + other.groups, series + other.series);
         }
     }
 
-    public static List<Usage> noUsage(Rules document) {
+    public static List<Usage> zeroUsage(Rules document) {
         return Collections.nCopies(document.list().size(), new Usage(0, 0));
     }
 
     /**
      * Returns the next version of the rules, with zero usage until the groups have been counted.
      *
-     * @param datesIntervals true to record start times for interval schedules as well as cron schedules
+     * @param includesIntervals true to record start times for interval schedules as well as cron schedules
      */
-    public ActiveRules replacedBy(Rules next, long timeNanos, boolean datesIntervals) {
+    public ActiveRules withDocument(Rules next, long timeNanos, boolean includesIntervals) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
         return new ActiveRules(
                 next,
                 version + 1,
-                startsExpiry ? clock.restarted(timeNanos) : clock,
-                scheduledSince(next, timeNanos, datesIntervals),
-                noUsage(next));
+                startsExpiry ? clock.restartAt(timeNanos) : clock,
+                computeScheduleStarts(next, timeNanos, includesIntervals),
+                zeroUsage(next));
     }
 
     /**
      * Returns when each new rule's schedule took effect. An unchanged schedule keeps its start time, so that frequent
      * edits to other rules cannot hide a job that has never run.
      */
-    private List<Long> scheduledSince(Rules next, long timeNanos, boolean datesIntervals) {
+    private List<Long> computeScheduleStarts(Rules next, long timeNanos, boolean includesIntervals) {
         if (next.list().stream()
-                .noneMatch(rule -> rule.timing()
-                        .filter(timing -> datesIntervals || timing.hasCron())
+                .noneMatch(rule -> rule.schedule()
+                        .filter(schedule -> includesIntervals || schedule.hasCron())
                         .isPresent())) {
             return List.of();
         }
-        Map<List<?>, Long> known = new HashMap<>();
+        Map<List<?>, Long> previousStarts = new HashMap<>();
         for (int i = 0; i < scheduledSince.size(); i++) {
             Rule rule = document.list().get(i);
-            known.putIfAbsent(List.of(rule.selector(), rule.timing()), scheduledSince.get(i));
+            previousStarts.putIfAbsent(List.of(rule.selector(), rule.schedule()), scheduledSince.get(i));
         }
         return next.list().stream()
-                .map(rule -> known.getOrDefault(List.of(rule.selector(), rule.timing()), timeNanos))
+                .map(rule -> previousStarts.getOrDefault(List.of(rule.selector(), rule.schedule()), timeNanos))
                 .toList();
     }
 
@@ -82,17 +82,17 @@ public record ActiveRules(
         return new ActiveRules(document, version, clock, scheduledSince, counted);
     }
 
-    public ActiveRules later(long nanos) {
+    public ActiveRules advanceClock(long nanos) {
         return new ActiveRules(
                 document,
                 version,
-                clock.plus(Math.max(0, Math.min(nanos, ExpiryClock.stepNanos(document)))),
+                clock.plus(Math.max(0, Math.min(nanos, ExpiryClock.maxTickNanos(document)))),
                 scheduledSince,
                 usage);
     }
 
     /** Returns the value of {@link Group#renewedNanos} for a group that changes now. */
-    public long renewal() {
+    public long renewalTimeNanos() {
         return document.shortestExpiry().isPresent() ? clock.nowNanos() : 0;
     }
 
@@ -100,18 +100,18 @@ public record ActiveRules(
      * Returns whether a group's metrics are due to expire or, for an expired group, whether its push time is due for
      * removal.
      */
-    public boolean isDue(Group group) {
-        return isDue(group, SelectorMatcher.DIRECT);
+    public boolean isExpiryDue(Group group) {
+        return isExpiryDue(group, SelectorMatcher.DIRECT);
     }
 
-    public boolean isDue(Group group, SelectorMatcher matching) {
+    public boolean isExpiryDue(Group group, SelectorMatcher matcher) {
         long age = clock.ageNanos(group, document);
         if (!group.isExpired()
                 && age < document.shortestExpiry().orElse(Duration.ZERO).toNanos()) {
             return false; // the common case needs no selector matching
         }
-        return document.expiryOf(group.key(), matching)
-                .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.after()).toNanos())
+        return document.expiryOf(group.key(), matcher)
+                .filter(expiry -> age >= (group.isExpired() ? expiry.keepPushTime() : expiry.ttl()).toNanos())
                 .isPresent();
     }
 
@@ -119,38 +119,38 @@ public record ActiveRules(
      * Returns the time until {@link #isDue(Group)} becomes true without another push, or empty if the group never
      * expires.
      */
-    public Optional<Duration> untilDue(Group group) {
+    public Optional<Duration> timeUntilExpiry(Group group) {
         return document.expiryOf(group.key())
-                .map(expiry -> (group.isExpired() ? expiry.keepPushTime() : expiry.after())
+                .map(expiry -> (group.isExpired() ? expiry.keepPushTime() : expiry.ttl())
                         .minusNanos(clock.ageNanos(group, document)))
-                .map(left -> left.isNegative() ? Duration.ZERO : left);
+                .map(remaining -> remaining.isNegative() ? Duration.ZERO : remaining);
     }
 
     /**
      * Returns a predicate that takes the renewal time of a series in the family, and tests whether the series is due to
      * expire.
      */
-    public LongPredicate isDue(GroupFamily family, Duration after) {
+    public LongPredicate seriesExpiryPredicate(GroupFamily family, Duration ttl) {
         // The push may have arrived up to one clock tick after its recorded time.
-        long latestDue = clock.nowNanos() - ExpiryClock.stepNanos(document) - after.toNanos();
-        long ofFamily = clock.readingOf(family);
-        return renewedNanos -> Math.max(ofFamily, renewedNanos) <= latestDue;
+        long latestDue = clock.nowNanos() - ExpiryClock.maxTickNanos(document) - ttl.toNanos();
+        long familyRenewedNanos = clock.renewalTimeOf(family);
+        return renewedNanos -> Math.max(familyRenewedNanos, renewedNanos) <= latestDue;
     }
 
     /** Returns a copy whose usage reflects a change in a group's size. */
-    public ActiveRules counting(GroupingKey key, Usage change, SelectorMatcher matching) {
-        return document.hasLimits() ? with(counting(document.list(), usage, key, change, matching)) : this;
+    public ActiveRules withUsageChange(GroupingKey key, Usage change, SelectorMatcher matcher) {
+        return document.hasLimits() ? with(applyUsageChange(document.list(), usage, key, change, matcher)) : this;
     }
 
     /**
      * Returns the usage after a change in a group's size. Only the usage of {@code rules} is updated, which must be a
      * prefix of the document's rules.
      */
-    static List<Usage> counting(
-            List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matching) {
+    static List<Usage> applyUsageChange(
+            List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matcher) {
         List<Usage> next = new ArrayList<>(usage);
         for (int i = 0; i < rules.size(); i++) {
-            if (rules.get(i).hasLimits() && matching.matches(rules.get(i).selector(), key)) {
+            if (rules.get(i).hasLimits() && matcher.matches(rules.get(i).selector(), key)) {
                 next.set(i, next.get(i).plus(change));
             }
         }
@@ -161,31 +161,31 @@ public record ActiveRules(
      * Returns a refusal for the first group or series count that has grown beyond a rule's limit, or null if there is
      * none.
      */
-    public @Nullable Refusal excess(ActiveRules before, LongSupplier seriesOfGroup) {
+    public @Nullable Refusal checkLimits(ActiveRules before, LongSupplier seriesOfGroup) {
         for (int i = 0; i < usage.size(); i++) {
             StoreLimits limits = document.list().get(i).limits();
             Usage old = before.usage.get(i);
-            Usage now = usage.get(i);
-            if (now.series > limits.series() && now.series > old.series) {
+            Usage current = usage.get(i);
+            if (current.series > limits.series() && current.series > old.series) {
                 return new Refusal(
                         seriesOfGroup.getAsLong() > limits.series()
                                 ? Outcome.Cause.TOO_LARGE
                                 : Outcome.Cause.RULE_LIMIT,
-                        name(i) + " has max_series: " + limits.series() + "; its groups have " + old.series
-                                + " and would have " + now.series
+                        describeRule(i) + " has max_series: " + limits.series() + "; its groups have " + old.series
+                                + " and would have " + current.series
                                 + ". Store fewer series, or raise the limit");
             }
-            if (now.groups > limits.groups() && now.groups > old.groups) {
+            if (current.groups > limits.groups() && current.groups > old.groups) {
                 return new Refusal(
                         Outcome.Cause.RULE_LIMIT,
-                        name(i) + " has max_groups: " + limits.groups() + "; it matches " + old.groups
+                        describeRule(i) + " has max_groups: " + limits.groups() + "; it matches " + old.groups
                                 + " already. Delete groups, or raise the limit");
             }
         }
         return null;
     }
 
-    private String name(int position) {
+    private String describeRule(int position) {
         return "rule " + (position + 1) + " " + document.list().get(position).selector();
     }
 

@@ -27,7 +27,7 @@ public final class AppliedBatches {
     private static final int REASONS_MAX = 4;
 
     /** The call ID of an applied batch, and the outcomes of its commands. */
-    public record Call(long id, List<Outcome> outcomes) {}
+    public record AppliedBatch(long id, List<Outcome> outcomes) {}
 
     /**
      * A node process that proposes batches. A restarted node is a new proposer.
@@ -35,11 +35,11 @@ public final class AppliedBatches {
      * @param sequence the sequence number of the proposer's latest command
      * @param calls the batches with the highest call IDs, in ascending order
      */
-    public record Proposer(String id, long sequence, List<Call> calls) {
+    public record Proposer(String id, long sequence, List<AppliedBatch> calls) {
         /** Returns a hash that excludes the outcomes, because their messages differ between versions. */
         long hash() {
             long hash = Hash64.mix(Hash64.of(id), sequence);
-            for (Call call : calls) {
+            for (AppliedBatch call : calls) {
                 hash = Hash64.mix(hash, call.id);
             }
             return hash;
@@ -63,21 +63,21 @@ public final class AppliedBatches {
      * new.
      */
     public Optional<List<Outcome>> outcomesOf(Batch.Origin origin) {
-        List<Call> calls = callsOf(origin);
-        for (Call call : calls) {
-            if (call.id == origin.callId() && call.outcomes.size() == origin.commands()) {
+        List<AppliedBatch> calls = batchesOf(origin);
+        for (AppliedBatch call : calls) {
+            if (call.id == origin.callId() && call.outcomes.size() == origin.commandCount()) {
                 return Optional.of(call.outcomes);
             }
         }
         return calls.size() == CALLS_MAX && origin.callId() < calls.get(0).id
-                ? Optional.of(Collections.nCopies(origin.commands(), new Outcome.Forgotten()))
+                ? Optional.of(Collections.nCopies(origin.commandCount(), new Outcome.RetryTooLate()))
                 : Optional.empty();
     }
 
     public AppliedBatches with(Batch.Origin origin, List<Outcome> outcomes, long sequence) {
-        List<Call> calls = new ArrayList<>(callsOf(origin));
-        calls.add(new Call(origin.callId(), shortened(outcomes)));
-        calls.sort(Comparator.comparingLong(Call::id));
+        List<AppliedBatch> calls = new ArrayList<>(batchesOf(origin));
+        calls.add(new AppliedBatch(origin.callId(), truncateReasons(outcomes)));
+        calls.sort(Comparator.comparingLong(AppliedBatch::id));
         if (calls.size() > CALLS_MAX) {
             calls.remove(0);
         }
@@ -95,15 +95,15 @@ public final class AppliedBatches {
         return hash;
     }
 
-    private List<Call> callsOf(Batch.Origin origin) {
+    private List<AppliedBatch> batchesOf(Batch.Origin origin) {
         Proposer proposer = proposers.get(origin.sender());
         return proposer == null ? List.of() : proposer.calls;
     }
 
     private AppliedBatches withoutOldest() {
-        List<Proposer> all = new ArrayList<>();
-        proposers.forEachEntry((id, proposer) -> all.add(proposer));
-        Proposer oldest = Collections.min(all, Comparator.comparingLong(Proposer::sequence));
+        List<Proposer> candidates = new ArrayList<>();
+        proposers.forEachEntry((id, proposer) -> candidates.add(proposer));
+        Proposer oldest = Collections.min(candidates, Comparator.comparingLong(Proposer::sequence));
         return new AppliedBatches(proposers.without(oldest.id), hash - oldest.hash());
     }
 
@@ -111,7 +111,7 @@ public final class AppliedBatches {
      * Truncates or drops the rejection reasons. A batch may have hundreds of long reasons, which are rarely needed
      * again.
      */
-    private static List<Outcome> shortened(List<Outcome> outcomes) {
+    private static List<Outcome> truncateReasons(List<Outcome> outcomes) {
         List<Outcome> kept = new ArrayList<>(outcomes);
         int reasons = 0;
         for (int i = 0; i < kept.size(); i++) {
@@ -119,25 +119,25 @@ public final class AppliedBatches {
                 kept.set(
                         i,
                         new Outcome.Rejected(
-                                rejected.cause(), shortened(rejected.reason(), reasons++), rejected.position()));
+                                rejected.cause(), truncateReason(rejected.reason(), reasons++), rejected.position()));
             } else if (kept.get(i) instanceof Outcome.Exported exported
                     && !exported.refused().isEmpty()) {
-                String reason = shortened(exported.refused().reasons().get(0), reasons++);
+                String reason = truncateReason(exported.refused().reasons().get(0), reasons++);
                 kept.set(
                         i,
                         new Outcome.Exported(
                                 new RefusedPoints(exported.refused().count(), List.of(reason)),
                                 exported.cause(),
-                                exported.forgotten(),
+                                exported.evictedSenderPoints(),
                                 List.of()));
             }
         }
         return List.copyOf(kept);
     }
 
-    private static String shortened(String reason, int earlierReasons) {
+    private static String truncateReason(String reason, int earlierReasons) {
         return earlierReasons < REASONS_MAX
-                ? Utf16.cut(reason, REASON_LENGTH_MAX)
+                ? Utf16.truncate(reason, REASON_LENGTH_MAX)
                 : "the reason was lost with the leader; send the request again to see it";
     }
 }

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * The remaining work of commands that did not finish within one log entry. {@link Command.Resume} continues the work.
  * The backlog is replicated, so any leader can complete it. Immutable.
  *
- * @param isKept true once a {@link LogFormat#BOUNDED_WORK} entry has been applied, after which every entry's work is
+ * @param isEnabled true once a {@link LogFormat#BOUNDED_WORK} entry has been applied, after which every entry's work is
  *     bounded
  * @param deletions the deletions in progress, oldest first
  * @param rules the pending rules document, while groups are being counted against its limits
@@ -25,12 +25,12 @@ import java.util.OptionalLong;
  * @param results the results of the latest multi-entry commands, for the nodes that wait for them
  */
 public record Backlog(
-        boolean isKept,
+        boolean isEnabled,
         List<Deletion> deletions,
         Optional<RuleChange> rules,
         OptionalLong trashBytesGoal,
         List<Result> results) {
-    public static final Backlog NOT_KEPT =
+    public static final Backlog DISABLED =
             new Backlog(false, List.of(), Optional.empty(), OptionalLong.empty(), List.of());
 
     public static final Backlog EMPTY = new Backlog(true, List.of(), Optional.empty(), OptionalLong.empty(), List.of());
@@ -46,20 +46,20 @@ public record Backlog(
      * @param permitted the selectors for which the client had delete permission at the start; a group must match at
      *     least one
      * @param seenSequence the last sequence number that the client saw; groups created later are not deleted
-     * @param next the lowest key not yet visited
+     * @param nextKey the lowest key not yet visited
      */
     public record Deletion(
-            GroupSelector selector, List<GroupSelector> permitted, long seenSequence, GroupingKey next, Result soFar) {
+            GroupSelector selector, List<GroupSelector> permitted, long seenSequence, GroupingKey nextKey, Result partialResult) {
         public Deletion {
             permitted = List.copyOf(permitted);
         }
 
         public long id() {
-            return soFar.id;
+            return partialResult.id;
         }
 
         private long hash() {
-            return Hash64.mix(Hash64.mix(soFar.hash(), seenSequence), next.hash64());
+            return Hash64.mix(Hash64.mix(partialResult.hash(), seenSequence), nextKey.hash64());
         }
     }
 
@@ -68,10 +68,10 @@ public record Backlog(
      *
      * @param id the command's sequence number
      * @param usage each rule's usage by the groups counted so far
-     * @param rule the index of the rule being counted
-     * @param next the lowest key not yet counted for that rule
+     * @param ruleIndex the index of the rule being counted
+     * @param nextKey the lowest key not yet counted for that rule
      */
-    public record RuleChange(long id, Rules document, List<ActiveRules.Usage> usage, int rule, GroupingKey next) {
+    public record RuleChange(long id, Rules document, List<ActiveRules.Usage> usage, int ruleIndex, GroupingKey nextKey) {
         public RuleChange {
             usage = List.copyOf(usage);
         }
@@ -80,18 +80,18 @@ public record Backlog(
          * Returns a copy whose usage reflects a change in a group's size. Rules that have not counted the group yet
          * will see its new size later.
          */
-        public RuleChange counting(GroupingKey key, ActiveRules.Usage change, SelectorMatcher matching) {
-            int reached = key.compareTo(next) < 0 ? rule + 1 : rule;
+        public RuleChange withUsageChange(GroupingKey key, ActiveRules.Usage change, SelectorMatcher matcher) {
+            int countedRules = key.compareTo(nextKey) < 0 ? ruleIndex + 1 : ruleIndex;
             return new RuleChange(
                     id,
                     document,
-                    ActiveRules.counting(document.list().subList(0, reached), usage, key, change, matching),
-                    rule,
-                    next);
+                    ActiveRules.applyUsageChange(document.list().subList(0, countedRules), usage, key, change, matcher),
+                    ruleIndex,
+                    nextKey);
         }
 
         private long hash() {
-            return Hash64.mix(Hash64.mix(Hash64.mix(id, document.hash()), rule), next.hash64());
+            return Hash64.mix(Hash64.mix(Hash64.mix(id, document.hash()), ruleIndex), nextKey.hash64());
         }
     }
 
@@ -102,12 +102,12 @@ public record Backlog(
      * @param notRestorable the number of deleted groups that did not fit into the trash
      */
     public record Result(long id, long deletedGroups, int notRestorable) {
-        public Result plusOne(boolean isRestorable) {
+        public Result plusDeletedGroup(boolean isRestorable) {
             return new Result(id, deletedGroups + 1, notRestorable + (isRestorable ? 0 : 1));
         }
 
-        public Outcome outcome() {
-            return Outcome.Accepted.deleted(deletedGroups, notRestorable);
+        public Outcome toOutcome() {
+            return Outcome.Accepted.ofDeletion(deletedGroups, notRestorable);
         }
 
         private long hash() {
@@ -126,19 +126,19 @@ public record Backlog(
     }
 
     /** Returns a resume command for each unfinished operation. */
-    public List<Command.Resume> nextSteps() {
-        List<Command.Resume> steps = new ArrayList<>();
-        deletions.forEach(deletion -> steps.add(new Command.Resume(deletion.id())));
-        rules.ifPresent(change -> steps.add(new Command.Resume(change.id)));
-        trashBytesGoal.ifPresent(goal -> steps.add(new Command.Resume(Command.Resume.TRASH)));
-        return steps;
+    public List<Command.Resume> resumeCommands() {
+        List<Command.Resume> commands = new ArrayList<>();
+        deletions.forEach(deletion -> commands.add(new Command.Resume(deletion.id())));
+        rules.ifPresent(change -> commands.add(new Command.Resume(change.id)));
+        trashBytesGoal.ifPresent(goal -> commands.add(new Command.Resume(Command.Resume.TRASH)));
+        return commands;
     }
 
-    public Optional<Deletion> deletion(long id) {
+    public Optional<Deletion> findDeletion(long id) {
         return deletions.stream().filter(each -> each.id() == id).findFirst();
     }
 
-    public Optional<Result> result(long id) {
+    public Optional<Result> findResult(long id) {
         return results.stream().filter(each -> each.id == id).findFirst();
     }
 
@@ -146,26 +146,26 @@ public record Backlog(
     public Backlog with(Deletion deletion) {
         List<Deletion> next = new ArrayList<>(deletions);
         next.replaceAll(each -> each.id() == deletion.id() ? deletion : each);
-        if (deletion(deletion.id()).isEmpty()) {
+        if (findDeletion(deletion.id()).isEmpty()) {
             next.add(deletion);
         }
-        return new Backlog(isKept, next, rules, trashBytesGoal, results);
+        return new Backlog(isEnabled, next, rules, trashBytesGoal, results);
     }
 
     public Backlog with(RuleChange change) {
-        return new Backlog(isKept, deletions, Optional.of(change), trashBytesGoal, results);
+        return new Backlog(isEnabled, deletions, Optional.of(change), trashBytesGoal, results);
     }
 
     public Backlog withTrashBytesGoal(OptionalLong goal) {
-        return new Backlog(isKept, deletions, rules, goal, results);
+        return new Backlog(isEnabled, deletions, rules, goal, results);
     }
 
     /** Returns a copy in which a finished deletion or rules change is replaced by its result. */
-    public Backlog completed(Result result) {
+    public Backlog complete(Result result) {
         List<Result> latest = new ArrayList<>(results.subList(results.size() < RESULTS_MAX ? 0 : 1, results.size()));
         latest.add(result);
         return new Backlog(
-                isKept,
+                isEnabled,
                 deletions.stream().filter(each -> each.id() != result.id).toList(),
                 rules.filter(change -> change.id != result.id),
                 trashBytesGoal,
@@ -174,7 +174,7 @@ public record Backlog(
 
     /** Returns the backlog's contribution to the state hash, or 0 if the backlog is disabled. */
     public long hash() {
-        if (!isKept) {
+        if (!isEnabled) {
             return 0;
         }
         long hash = Hash64.mix(rules.map(RuleChange::hash).orElse(1L), trashBytesGoal.orElse(-1));

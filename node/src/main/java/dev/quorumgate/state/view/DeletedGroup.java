@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param deletion the sequence number of the deleting command
  * @param deletedAtNanos the deletion time in Unix nanoseconds
  */
-public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Remains remains) {
+public record DeletedGroup(Group group, long deletion, long deletedAtNanos, UndoState undoState) {
     private static final long GROUP_BYTES = 400;
     private static final long FAMILY_BYTES = 100;
 
@@ -25,7 +25,7 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
      * Where a group's runs were kept before the deletion: in a stored group, in the tombstone of an expired or deleted
      * group, or nowhere. The constant names are persisted.
      */
-    public enum Place {
+    public enum RunLocation {
         STORED,
         EXPIRED,
         DELETED,
@@ -35,33 +35,33 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
     /**
      * The state besides the group that is needed to undo a deletion. Recorded since log format 9.
      *
-     * @param settingsOfJob the job-wide settings stored by log format 8
+     * @param jobWideSettings the job-wide settings stored by log format 8
      */
-    public record Remains(
-            Place place, Optional<RefusedGroups.Entry> refusal, Optional<JobRunCounters.Description> settingsOfJob) {
-        public static final Remains NONE = new Remains(Place.STORED, Optional.empty(), Optional.empty());
+    public record UndoState(
+            RunLocation runLocation, Optional<RefusedGroups.Entry> refusal, Optional<JobRunCounters.JobWideSettings> jobWideSettings) {
+        public static final UndoState NONE = new UndoState(RunLocation.STORED, Optional.empty(), Optional.empty());
 
         private long bytes() {
             return (refusal.isPresent() ? Group.Failure.REASON_LENGTH_MAX : 0)
-                    + settingsOfJob.map(JobRunCounters.Description::bytes).orElse(0L);
+                    + jobWideSettings.map(JobRunCounters.JobWideSettings::bytes).orElse(0L);
         }
 
         private long hash() {
             return Hash64.mix(
                     Hash64.mix(
-                            Hash64.of(place.name()),
+                            Hash64.of(runLocation.name()),
                             refusal.map(RefusedGroups.Entry::hash).orElse(0L)),
-                    settingsOfJob.map(JobRunCounters.Description::hash).orElse(0L));
+                    jobWideSettings.map(JobRunCounters.JobWideSettings::hash).orElse(0L));
         }
     }
 
     public DeletedGroup(Group group, long deletion, long deletedAtNanos) {
-        this(group, deletion, deletedAtNanos, Remains.NONE);
+        this(group, deletion, deletedAtNanos, UndoState.NONE);
     }
 
     /** Returns the families, sorted by name. */
     public List<GroupFamily> families() {
-        return group.families().all();
+        return group.families().toList();
     }
 
     public GroupingKey key() {
@@ -69,24 +69,24 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
     }
 
     /** Returns a copy that contains only the given families. */
-    public DeletedGroup with(GroupFamilies left) {
-        return new DeletedGroup(group.with(left), deletion, deletedAtNanos, remains);
+    public DeletedGroup with(GroupFamilies remaining) {
+        return new DeletedGroup(group.with(remaining), deletion, deletedAtNanos, undoState);
     }
 
     /**
      * Returns whether later pushes have replaced everything that undoing the deletion would restore.
      *
-     * @param isSum true if the current group holds totals
+     * @param isAggregated true if the current group holds totals
      */
-    public boolean isReplacedBy(Group present, boolean isSum) {
-        return present.wasPushed()
-                && present.pushTimeNanos() > group.pushTimeNanos()
-                && !isSum
+    public boolean isReplacedBy(Group current, boolean isAggregated) {
+        return current.wasPushed()
+                && current.pushTimeNanos() > group.pushTimeNanos()
+                && !isAggregated
                 && group.runs().isEmpty()
-                && remains.settingsOfJob().isEmpty()
-                && (!present.sources().last().isEmpty()
+                && undoState.jobWideSettings().isEmpty()
+                && (!current.sources().lastHost().isEmpty()
                         || group.familyNames().stream()
-                                .allMatch(name -> present.families().get(name) != null));
+                                .allMatch(name -> current.families().get(name) != null));
     }
 
     /** Returns whether the trash retention period has passed, so the group can no longer be restored. */
@@ -101,15 +101,15 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
     public long bytes() {
         // Use the maximum reason length, because the actual message differs between versions.
         long bytes = GROUP_BYTES
-                + remains.bytes()
+                + undoState.bytes()
                 + group.runs().bytes()
                 + 2L * key().encoded().length
                 + (group.failure().timeNanos() == 0 ? 0 : Group.Failure.REASON_LENGTH_MAX);
-        for (GroupFamily held : families()) {
-            FamilyMetadata metadata = held.family().metadata();
+        for (GroupFamily family : families()) {
+            FamilyMetadata metadata = family.family().metadata();
             bytes += FAMILY_BYTES
-                    + held.byteCount()
-                    + (held.tree() == null ? 0 : SERIES_BYTES * held.metricCount())
+                    + family.byteCount()
+                    + (family.tree() == null ? 0 : SERIES_BYTES * family.metricCount())
                     + metadata.name().length()
                     + metadata.help().orElse("").length()
                     + metadata.unit().orElse("").length();
@@ -120,9 +120,9 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Rema
     /** Returns this entry's contribution to the state hash. */
     long hash() {
         long hash = Hash64.mix(Hash64.mix(group.hash(), deletion), deletedAtNanos);
-        for (GroupFamily held : families()) {
-            hash = Hash64.mix(hash, held.hash(key()));
+        for (GroupFamily family : families()) {
+            hash = Hash64.mix(hash, family.hash(key()));
         }
-        return remains.equals(Remains.NONE) ? hash : Hash64.mix(hash, remains.hash());
+        return undoState.equals(UndoState.NONE) ? hash : Hash64.mix(hash, undoState.hash());
     }
 }

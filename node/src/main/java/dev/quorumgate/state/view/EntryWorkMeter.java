@@ -13,7 +13,7 @@ import java.util.List;
  * determines which commands are applied, so it is part of the log format. Entries older than
  * {@link LogFormat#BOUNDED_WORK} are measured but not limited. Not thread-safe.
  *
- * <p>A command that starts within the entry's first {@link #SLICE_STEPS} may use {@link #COMMAND_STEPS} plus its
+ * <p>A command that starts within the entry's first {@link #SLICE_UNITS} may use {@link #COMMAND_UNITS} plus its
  * {@link WorkAllowance}, and is rejected if it needs more. Later commands get a reduced limit, and are deferred to a
  * later entry if they exceed it. Small pushes can therefore overtake a queue of expensive ones.
  */
@@ -21,30 +21,30 @@ public final class EntryWorkMeter {
     /**
      * The work units after which an entry admits only cheap commands, and after which a command for many groups pauses.
      */
-    public static final long SLICE_STEPS = 200_000;
+    public static final long SLICE_UNITS = 200_000;
 
-    public static final long COMMAND_STEPS = 700_000;
+    public static final long COMMAND_UNITS = 700_000;
 
-    private static final long LIGHT_COMMAND_STEPS = 5_000;
-    private static final long LIGHT_COMMANDS_STEPS = 150_000;
+    private static final long LATE_COMMAND_UNITS = 5_000;
+    private static final long ALL_LATE_COMMANDS_UNITS = 150_000;
 
     /**
      * The number of bytes copied, hashed or compared per work unit. Work is tracked in bytes, so that fractions of a
      * unit accumulate.
      */
-    public static final long STEP_BYTES = 64;
+    public static final long BYTES_PER_UNIT = 64;
 
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
 
     private final boolean isBounded;
     private final WorkAllowance allowance;
     private long total;
-    private long totalOfLightCommands;
+    private long lateCommandsTotal;
 
     // State of the current command.
-    private boolean isLight;
+    private boolean hasReducedLimit;
     private long spent;
-    private long excused;
+    private long exempt;
     private long limit = UNLIMITED;
     private long allowedForRules;
     private boolean hasSeveralGroups;
@@ -65,12 +65,12 @@ public final class EntryWorkMeter {
     }
 
     /** Thrown when a command exceeds its work limit. The command's effects must be rolled back. */
-    public static final class ExceededException extends RuntimeException {
+    public static final class LimitExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final Kind kind;
 
-        private ExceededException(Kind kind) {
+        private LimitExceededException(Kind kind) {
             super(null, null, false, false);
             this.kind = kind;
         }
@@ -86,8 +86,8 @@ public final class EntryWorkMeter {
     }
 
     /** Returns the work units that the log entry has used so far. */
-    public long steps() {
-        return total / STEP_BYTES;
+    public long unitsUsed() {
+        return total / BYTES_PER_UNIT;
     }
 
     /**
@@ -96,52 +96,52 @@ public final class EntryWorkMeter {
      * @param pushes the number of groups that the command stores together, or 1 for any other command
      */
     public void beginCommand(int pushes) {
-        if (isLight) {
-            totalOfLightCommands += spent;
+        if (hasReducedLimit) {
+            lateCommandsTotal += spent;
         }
-        isLight = isBounded && steps() >= SLICE_STEPS;
+        hasReducedLimit = isBounded && unitsUsed() >= SLICE_UNITS;
         spent = 0;
         hasSeveralGroups = pushes > 1;
-        allowedForRules = isLight ? 0 : allowance.rulesPerFurtherGroup() * (pushes - 1) * STEP_BYTES;
+        allowedForRules = hasReducedLimit ? 0 : allowance.rulesPerFurtherGroup() * (pushes - 1) * BYTES_PER_UNIT;
         Arrays.fill(spentByKind, 0);
-        excused = 0;
-        if (isLight) {
+        exempt = 0;
+        if (hasReducedLimit) {
             limit = Math.min(
-                    LIGHT_COMMAND_STEPS * STEP_BYTES, LIGHT_COMMANDS_STEPS * STEP_BYTES - totalOfLightCommands);
+                    LATE_COMMAND_UNITS * BYTES_PER_UNIT, ALL_LATE_COMMANDS_UNITS * BYTES_PER_UNIT - lateCommandsTotal);
         } else {
-            limit = isBounded ? COMMAND_STEPS * STEP_BYTES : UNLIMITED;
+            limit = isBounded ? COMMAND_UNITS * BYTES_PER_UNIT : UNLIMITED;
         }
-        allow(allowance.perFurtherGroup() * (pushes - 1));
+        raiseLimit(allowance.perFurtherGroup() * (pushes - 1));
     }
 
     /**
      * Returns whether the command started late in its entry, and so has a reduced work limit. Exceeding that limit
      * defers the command instead of rejecting it.
      */
-    public boolean isLight() {
-        return isLight;
+    public boolean hasReducedLimit() {
+        return hasReducedLimit;
     }
 
     /**
      * Returns whether the current command has used the given number of work units, and should pause. Always false if
      * the entry's work is unbounded.
      */
-    public boolean hasUsed(long steps) {
-        return isBounded && spent >= steps * STEP_BYTES;
+    public boolean hasUsedUnits(long units) {
+        return isBounded && spent >= units * BYTES_PER_UNIT;
     }
 
     /**
      * Raises the command's work limit for a pushed family, so that a push normally reaches its size limit first.
      *
-     * @param isAdded true if the family is added to a total, which requires decoding every value
+     * @param isAggregated true if the family is added to a total, which requires decoding every value
      */
-    public void allowFor(MetricFamily family, boolean isAdded) {
-        allow(allowance.stepsFor(family, isAdded));
+    public void raiseLimitFor(MetricFamily family, boolean isAggregated) {
+        raiseLimit(allowance.workUnitsFor(family, isAggregated));
     }
 
-    private void allow(long steps) {
-        if (isBounded && !isLight) {
-            limit = Math.min(limit + steps * STEP_BYTES, (COMMAND_STEPS + allowance.stepsMax()) * STEP_BYTES);
+    private void raiseLimit(long units) {
+        if (isBounded && !hasReducedLimit) {
+            limit = Math.min(limit + units * BYTES_PER_UNIT, (COMMAND_UNITS + allowance.stepsMax()) * BYTES_PER_UNIT);
         }
     }
 
@@ -149,53 +149,53 @@ public final class EntryWorkMeter {
      * Exempts the work so far from the command's limit, so that the next group's result does not depend on earlier
      * groups.
      */
-    public void excuseEarlierWork() {
-        excused = isLight ? 0 : spent;
+    public void exemptEarlierWork() {
+        exempt = hasReducedLimit ? 0 : spent;
     }
 
     /**
      * Starts the next group of an atomic command. All work so far counts against the limit, because the client can send
      * fewer groups.
      */
-    public void beginFurtherGroup() {
-        excused = 0;
+    public void beginNextAtomicGroup() {
+        exempt = 0;
         spend(0, 0);
     }
 
     /**
      * Charges the current command for the given work units, plus the cost of processing {@code bytes}.
      *
-     * @throws ExceededException if the command exceeds its limit
+     * @throws LimitExceededException if the command exceeds its limit
      */
-    public void spend(Kind kind, long steps, long bytes) {
-        long more = steps * STEP_BYTES + bytes;
-        spentByKind[kind.position()] += more;
-        if (spent + more - excused > limit + Math.min(spentByKind[Kind.RULES.position()], allowedForRules)) {
+    public void spend(Kind kind, long units, long bytes) {
+        long cost = units * BYTES_PER_UNIT + bytes;
+        spentByKind[kind.position()] += cost;
+        if (spent + cost - exempt > limit + Math.min(spentByKind[Kind.RULES.position()], allowedForRules)) {
             // Callers charge before doing the work, so the rejected amount is not counted.
-            throw new ExceededException(hasSeveralGroups ? largestKind() : kind);
+            throw new LimitExceededException(hasSeveralGroups ? mostExpensiveKind() : kind);
         }
-        spent += more;
-        total += more;
+        spent += cost;
+        total += cost;
     }
 
-    public void spend(long steps, long bytes) {
-        spend(Kind.GROUPS, steps, bytes);
+    public void spend(long units, long bytes) {
+        spend(Kind.GROUPS, units, bytes);
     }
 
     /**
      * Charges work that may defer a command but never rejects it. Another limit, such as the group size limit, must
      * bound this work.
      */
-    public void spendExcused(Kind kind, long steps, long bytes) {
-        excused += isLight ? 0 : steps * STEP_BYTES + bytes;
-        spend(kind, steps, bytes);
+    public void spendExempt(Kind kind, long units, long bytes) {
+        exempt += hasReducedLimit ? 0 : units * BYTES_PER_UNIT + bytes;
+        spend(kind, units, bytes);
     }
 
-    public void spendExcused(long steps, long bytes) {
-        spendExcused(Kind.GROUPS, steps, bytes);
+    public void spendExempt(long units, long bytes) {
+        spendExempt(Kind.GROUPS, units, bytes);
     }
 
-    private Kind largestKind() {
+    private Kind mostExpensiveKind() {
         return Collections.max(List.of(Kind.values()), Comparator.comparingLong(kind -> spentByKind[kind.position()]));
     }
 }

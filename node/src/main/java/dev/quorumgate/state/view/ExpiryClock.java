@@ -14,18 +14,18 @@ import java.util.concurrent.TimeUnit;
 public record ExpiryClock(long startNanos, long nowNanos) {
     static final ExpiryClock NOT_STARTED = new ExpiryClock(0, 0);
 
-    private static final long STEP_MIN = TimeUnit.SECONDS.toNanos(1);
-    private static final long STEP_MAX = TimeUnit.SECONDS.toNanos(20);
+    private static final long TICK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long TICK_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
     /** Returns the maximum time by which one command may advance the clock. Part of the log format. */
-    public static long stepNanos(Rules rules) {
+    public static long maxTickNanos(Rules rules) {
         return Math.max(
-                STEP_MIN,
-                Math.min(STEP_MAX, rules.shortestExpiry().orElse(Duration.ZERO).toNanos() / 10));
+                TICK_NANOS_MIN,
+                Math.min(TICK_NANOS_MAX, rules.shortestExpiry().orElse(Duration.ZERO).toNanos() / 10));
     }
 
     /** Returns a clock that starts after all earlier clock values, because groups may still hold those values. */
-    ExpiryClock restarted(long timeNanos) {
+    ExpiryClock restartAt(long timeNanos) {
         long start = Math.max(timeNanos, nowNanos + 1);
         return new ExpiryClock(start, start);
     }
@@ -38,7 +38,7 @@ public record ExpiryClock(long startNanos, long nowNanos) {
      * Returns the clock time from which a family's series age, unless they were renewed later. A family without a valid
      * renewal time ages from the clock's start, or from its push if a format 6 entry stored it later.
      */
-    public long readingOf(GroupFamily family) {
+    public long renewalTimeOf(GroupFamily family) {
         if (family.renewedNanos() >= startNanos) {
             return family.renewedNanos();
         }
@@ -49,7 +49,7 @@ public record ExpiryClock(long startNanos, long nowNanos) {
     long ageNanos(Group group, Rules rules) {
         if (group.renewedNanos()
                 >= startNanos) { // The push may have arrived up to one tick later.
-            return nowNanos - group.renewedNanos() - stepNanos(rules);
+            return nowNanos - group.renewedNanos() - maxTickNanos(rules);
         }
         if (group.isExpired()
                 || (group.pushTimeNanos() == 0 && !group.runs().pings().equals(PingHistory.NONE))) {

@@ -28,24 +28,24 @@ public final class FamilyIndexEntry {
      * @param byKey for each group, the number of other groups that stored one of its series earlier. A family with
      *     duplicates is withheld from scrapes, which happens only after unchecked pushes. Empty only while the store is
      *     loading
-     * @param withDuplicates the number of groups that have duplicates
+     * @param groupsWithDuplicates the number of groups that have duplicates
      */
-    public record Holders(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int withDuplicates) {
-        public static Holders none(MetricType type, long since) {
-            return new Holders(type, since, SortedTree.empty(Comparator.naturalOrder()), 0);
+    public record TypedGroups(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int groupsWithDuplicates) {
+        public static TypedGroups empty(MetricType type, long since) {
+            return new TypedGroups(type, since, SortedTree.empty(Comparator.naturalOrder()), 0);
         }
 
-        Holders with(GroupingKey key, int duplicates) {
-            TreePath<GroupingKey, Integer> slot = byKey.slot(key);
-            return new Holders(
-                    type, since, slot.with(duplicates), withDuplicates - count(slot.value()) + count(duplicates));
+        TypedGroups with(GroupingKey key, int duplicates) {
+            TreePath<GroupingKey, Integer> slot = byKey.findPath(key);
+            return new TypedGroups(
+                    type, since, slot.withValue(duplicates), groupsWithDuplicates - oneIfPositive(slot.value()) + oneIfPositive(duplicates));
         }
 
-        Holders without(GroupingKey key) {
-            return new Holders(type, since, byKey.without(key), withDuplicates - count(byKey.get(key)));
+        TypedGroups without(GroupingKey key) {
+            return new TypedGroups(type, since, byKey.without(key), groupsWithDuplicates - oneIfPositive(byKey.get(key)));
         }
 
-        private static int count(@Nullable Integer duplicates) {
+        private static int oneIfPositive(@Nullable Integer duplicates) {
             return duplicates != null && duplicates > 0 ? 1 : 0;
         }
     }
@@ -53,25 +53,25 @@ public final class FamilyIndexEntry {
     private final String name;
     private final Optional<String> help;
     private final Optional<String> unit;
-    private final List<Holders> holders;
-    private final int twins;
-    private final int earlierCollisions;
+    private final List<TypedGroups> groupsByType;
+    private final int crossTypeDuplicates;
+    private final int nameCollisionCount;
     private final @Nullable FamilyMetadata recentMetadata;
 
     private FamilyIndexEntry(
             String name,
             Optional<String> help,
             Optional<String> unit,
-            List<Holders> holders,
-            int twins,
-            int earlierCollisions,
+            List<TypedGroups> groupsByType,
+            int crossTypeDuplicates,
+            int nameCollisionCount,
             @Nullable FamilyMetadata recentMetadata) {
         this.name = name;
         this.help = help;
         this.unit = unit;
-        this.holders = holders;
-        this.twins = twins;
-        this.earlierCollisions = earlierCollisions;
+        this.groupsByType = groupsByType;
+        this.crossTypeDuplicates = crossTypeDuplicates;
+        this.nameCollisionCount = nameCollisionCount;
         this.recentMetadata = recentMetadata;
     }
 
@@ -80,9 +80,9 @@ public final class FamilyIndexEntry {
     }
 
     /** Recreates an entry from storage. The groups are added afterwards. */
-    public static FamilyIndexEntry restored(
-            String name, Optional<String> help, Optional<String> unit, List<Holders> holders) {
-        return new FamilyIndexEntry(name, help, unit, List.copyOf(holders), 0, 0, null);
+    public static FamilyIndexEntry fromStored(
+            String name, Optional<String> help, Optional<String> unit, List<TypedGroups> groupsByType) {
+        return new FamilyIndexEntry(name, help, unit, List.copyOf(groupsByType), 0, 0, null);
     }
 
     public String name() {
@@ -100,55 +100,55 @@ public final class FamilyIndexEntry {
     }
 
     /** Returns the groups by metric type, oldest type first. Never empty in a view. */
-    public List<Holders> holders() {
-        return holders;
+    public List<TypedGroups> groupsByType() {
+        return groupsByType;
     }
 
     /**
      * Returns the groups whose families are exposed, all as {@link #type}. Never empty in a view. Untyped families are
      * exposed together with either counters or gauges, unless they share a series.
      */
-    public List<Holders> exposed() {
-        return isOneMetric() ? holders : holders.subList(0, 1);
+    public List<TypedGroups> exposedGroups() {
+        return canExposeAllTypes() ? groupsByType : groupsByType.subList(0, 1);
     }
 
-    private boolean isOneMetric() {
-        return holders.size() == 1
-                || (holders.size() == 2 && twins == 0 && holders.get(0).type.fits(holders.get(1).type));
+    private boolean canExposeAllTypes() {
+        return groupsByType.size() == 1
+                || (groupsByType.size() == 2 && crossTypeDuplicates == 0 && groupsByType.get(0).type.isCompatibleWith(groupsByType.get(1).type));
     }
 
     /** Returns the metric type to expose, preferring a declared type to untyped. */
     public MetricType type() {
-        MetricType first = holders.get(0).type;
-        return first == MetricType.UNTYPED && holders.size() > 1 && isOneMetric() ? holders.get(1).type : first;
+        MetricType first = groupsByType.get(0).type;
+        return first == MetricType.UNTYPED && groupsByType.size() > 1 && canExposeAllTypes() ? groupsByType.get(1).type : first;
     }
 
     /** Returns whether families of this type are exposed under the name. */
     public boolean exposes(MetricType type) {
-        return holders.get(0).type == type || (isOneMetric() && positionOf(type) >= 0);
+        return groupsByType.get(0).type == type || (canExposeAllTypes() && positionOf(type) >= 0);
     }
 
     /**
      * Returns whether types that {@code before} exposed together no longer are, because two types conflict or share a
      * series.
      */
-    public boolean isTornApartSince(FamilyIndexEntry before) {
-        return !isOneMetric() && before.holders.size() > 1 && before.isOneMetric();
+    public boolean hasNewTypeConflict(FamilyIndexEntry before) {
+        return !canExposeAllTypes() && before.groupsByType.size() > 1 && before.canExposeAllTypes();
     }
 
     /**
      * Returns a copy with an adjusted count of the group pairs that share a series under different but compatible
      * types.
      */
-    public FamilyIndexEntry withTwins(int more) {
-        return more == 0
+    public FamilyIndexEntry addCrossTypeDuplicates(int delta) {
+        return delta == 0
                 ? this
-                : new FamilyIndexEntry(name, help, unit, holders, twins + more, earlierCollisions, recentMetadata);
+                : new FamilyIndexEntry(name, help, unit, groupsByType, crossTypeDuplicates + delta, nameCollisionCount, recentMetadata);
     }
 
     /** Returns the sequence number of the command that stored the oldest type, which decides what is exposed. */
     public long exposedSince() {
-        return holders.get(0).since;
+        return groupsByType.get(0).since;
     }
 
     /**
@@ -156,7 +156,7 @@ public final class FamilyIndexEntry {
      * as {@code x_count} does with a histogram {@code x}. Happens only after unchecked pushes.
      */
     public boolean isWithheld() {
-        return earlierCollisions > 0;
+        return nameCollisionCount > 0;
     }
 
     /**
@@ -164,33 +164,33 @@ public final class FamilyIndexEntry {
      */
     public long withheldCount() {
         long withheld = 0;
-        for (Holders each : holders) {
-            withheld += isWithheld() || !exposes(each.type) ? each.byKey.size() : each.withDuplicates;
+        for (TypedGroups typedGroups : groupsByType) {
+            withheld += isWithheld() || !exposes(typedGroups.type) ? typedGroups.byKey.size() : typedGroups.groupsWithDuplicates;
         }
         return withheld;
     }
 
     public boolean isEmpty() {
-        return holders.isEmpty();
+        return groupsByType.isEmpty();
     }
 
     /** Returns whether two groups contain the same series, with equal or compatible types. */
     public boolean hasDuplicateSeries() {
-        for (Holders each : holders) {
-            if (each.withDuplicates > 0) {
+        for (TypedGroups typedGroups : groupsByType) {
+            if (typedGroups.groupsWithDuplicates > 0) {
                 return true;
             }
         }
-        return twins > 0;
+        return crossTypeDuplicates > 0;
     }
 
     /**
      * Returns whether any duplicate count is nonzero, including the negative counts that log format 7 could produce.
      * Scans all groups.
      */
-    public boolean hasCountedDuplicates() {
-        for (Holders each : holders) {
-            for (Leaf<GroupingKey, Integer> leaf : each.byKey) {
+    public boolean hasNonZeroDuplicateCount() {
+        for (TypedGroups typedGroups : groupsByType) {
+            for (Leaf<GroupingKey, Integer> leaf : typedGroups.byKey) {
                 for (int i = 0; i < leaf.size(); i++) {
                     if (leaf.value(i) != 0) {
                         return true;
@@ -198,25 +198,25 @@ public final class FamilyIndexEntry {
                 }
             }
         }
-        return twins != 0;
+        return crossTypeDuplicates != 0;
     }
 
     /** Returns a copy with the same types but no groups, for rebuilding the entry. */
     public FamilyIndexEntry withoutGroups() {
-        return restored(
+        return fromStored(
                         name,
                         help,
                         unit,
-                        holders.stream()
-                                .map(each -> Holders.none(each.type, each.since))
+                        groupsByType.stream()
+                                .map(typedGroups -> TypedGroups.empty(typedGroups.type, typedGroups.since))
                                 .toList())
-                .withEarlierCollisions(earlierCollisions);
+                .withNameCollisionCount(nameCollisionCount);
     }
 
     /** Returns the number of other groups that stored one of this group's series earlier. */
-    public int earlierDuplicates(GroupingKey key) {
-        for (Holders each : holders) {
-            Integer duplicates = each.withDuplicates == 0 ? null : each.byKey.get(key);
+    public int earlierDuplicateCount(GroupingKey key) {
+        for (TypedGroups typedGroups : groupsByType) {
+            Integer duplicates = typedGroups.groupsWithDuplicates == 0 ? null : typedGroups.byKey.get(key);
             if (duplicates != null) {
                 return duplicates;
             }
@@ -225,16 +225,16 @@ public final class FamilyIndexEntry {
     }
 
     /** Returns the groups that contain the family with the given type, or an empty tree. */
-    public SortedTree<GroupingKey, Integer> holdersOf(MetricType type) {
+    public SortedTree<GroupingKey, Integer> groupsWithType(MetricType type) {
         int position = positionOf(type);
-        return position < 0 ? SortedTree.empty(Comparator.naturalOrder()) : holders.get(position).byKey;
+        return position < 0 ? SortedTree.empty(Comparator.naturalOrder()) : groupsByType.get(position).byKey;
     }
 
     /**
      * Returns the cached metadata instance if it equals {@code pushed}, so that groups share one object, and otherwise
      * {@code pushed}.
      */
-    public FamilyMetadata shared(FamilyMetadata pushed) {
+    public FamilyMetadata internMetadata(FamilyMetadata pushed) {
         return recentMetadata != null && recentMetadata.equals(pushed) ? recentMetadata : pushed;
     }
 
@@ -242,37 +242,37 @@ public final class FamilyIndexEntry {
      * Returns a copy with the group added, or with its duplicate count updated. A group that is already indexed must
      * keep its type.
      *
-     * @param sequence the command's sequence number, which becomes {@link Holders#since} if the type is new
+     * @param sequence the command's sequence number, which becomes {@link TypedGroups#since} if the type is new
      */
     public FamilyIndexEntry with(GroupingKey key, FamilyMetadata metadata, int duplicates, long sequence) {
-        List<Holders> next = new ArrayList<>(holders);
+        List<TypedGroups> next = new ArrayList<>(groupsByType);
         int position = positionOf(metadata.type());
         if (position < 0) {
             position = next.size();
-            next.add(Holders.none(metadata.type(), sequence));
+            next.add(TypedGroups.empty(metadata.type(), sequence));
         }
         next.set(position, next.get(position).with(key, duplicates));
-        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), twins, earlierCollisions, metadata);
+        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, metadata);
     }
 
     /** Returns a copy with the group removed from the groups of the given type. */
     public FamilyIndexEntry without(GroupingKey key, MetricType type) {
-        List<Holders> next = new ArrayList<>(holders);
+        List<TypedGroups> next = new ArrayList<>(groupsByType);
         int position = positionOf(type);
-        Holders rest = next.get(position).without(key);
+        TypedGroups rest = next.get(position).without(key);
         if (rest.byKey.isEmpty()) {
             next.remove(position);
         } else {
             next.set(position, rest);
         }
-        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), twins, earlierCollisions, recentMetadata);
+        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, recentMetadata);
     }
 
     /** Returns a copy with the HELP text and unit of a push, if it has them. */
-    public FamilyIndexEntry described(FamilyMetadata pushed) {
-        Optional<String> newHelp = latest(help, pushed.help());
-        Optional<String> newUnit = latest(unit, pushed.unit());
-        return new FamilyIndexEntry(name, newHelp, newUnit, holders, twins, earlierCollisions, pushed);
+    public FamilyIndexEntry withHelpAndUnit(FamilyMetadata pushed) {
+        Optional<String> newHelp = pushedOrStored(help, pushed.help());
+        Optional<String> newUnit = pushedOrStored(unit, pushed.unit());
+        return new FamilyIndexEntry(name, newHelp, newUnit, groupsByType, crossTypeDuplicates, nameCollisionCount, pushed);
     }
 
     /**
@@ -280,38 +280,38 @@ public final class FamilyIndexEntry {
      * unit.
      */
     public boolean isExposedAs(FamilyMetadata pushed) {
-        return holders.size() == 1
-                && holders.get(0).type == pushed.type()
+        return groupsByType.size() == 1
+                && groupsByType.get(0).type == pushed.type()
                 && !isWithheld()
-                && latest(help, pushed.help()).equals(help)
-                && latest(unit, pushed.unit()).equals(unit);
+                && pushedOrStored(help, pushed.help()).equals(help)
+                && pushedOrStored(unit, pushed.unit()).equals(unit);
     }
 
-    private static Optional<String> latest(Optional<String> stored, Optional<String> pushed) {
+    private static Optional<String> pushedOrStored(Optional<String> stored, Optional<String> pushed) {
         return pushed.isEmpty() || pushed.get().isEmpty() ? stored : pushed;
     }
 
-    public int earlierCollisions() {
-        return earlierCollisions;
+    public int nameCollisionCount() {
+        return nameCollisionCount;
     }
 
-    public FamilyIndexEntry withEarlierCollisions(int count) {
-        return new FamilyIndexEntry(name, help, unit, holders, twins, count, recentMetadata);
+    public FamilyIndexEntry withNameCollisionCount(int count) {
+        return new FamilyIndexEntry(name, help, unit, groupsByType, crossTypeDuplicates, count, recentMetadata);
     }
 
     /** Returns whether both entries expose the same type, introduced by the same command. */
-    public boolean isExposedLike(FamilyIndexEntry other) {
+    public boolean hasSameExposedType(FamilyIndexEntry other) {
         return !isEmpty() && !other.isEmpty() && type() == other.type() && exposedSince() == other.exposedSince();
     }
 
     /** Returns whether the two entries differ in their persisted fields, which do not include the groups. */
-    public boolean differsInRecord(FamilyIndexEntry other) {
-        if (!help.equals(other.help) || !unit.equals(other.unit) || holders.size() != other.holders.size()) {
+    public boolean differsInStoredFields(FamilyIndexEntry other) {
+        if (!help.equals(other.help) || !unit.equals(other.unit) || groupsByType.size() != other.groupsByType.size()) {
             return true;
         }
-        for (int i = 0; i < holders.size(); i++) {
-            if (holders.get(i).type != other.holders.get(i).type
-                    || holders.get(i).since != other.holders.get(i).since) {
+        for (int i = 0; i < groupsByType.size(); i++) {
+            if (groupsByType.get(i).type != other.groupsByType.get(i).type
+                    || groupsByType.get(i).since != other.groupsByType.get(i).since) {
                 return true;
             }
         }
@@ -319,22 +319,22 @@ public final class FamilyIndexEntry {
     }
 
     /** Returns the total length of the name, HELP text and unit, which {@link #hash} reads. */
-    public long textLength() {
+    public long metadataLength() {
         return (long) name.length() + help.orElse("").length() + unit.orElse("").length();
     }
 
     /** Returns this entry's contribution to the state hash. The groups' families are hashed separately. */
     public long hash() {
         long hash = Hash64.mix(Hash64.mix(Hash64.of(name), help), unit);
-        for (Holders each : holders) {
-            hash = Hash64.mix(Hash64.mix(hash, each.type.number()), each.since);
+        for (TypedGroups typedGroups : groupsByType) {
+            hash = Hash64.mix(Hash64.mix(hash, typedGroups.type.number()), typedGroups.since);
         }
         return hash;
     }
 
     private int positionOf(MetricType type) {
-        for (int i = 0; i < holders.size(); i++) {
-            if (holders.get(i).type == type) {
+        for (int i = 0; i < groupsByType.size(); i++) {
+            if (groupsByType.get(i).type == type) {
                 return i;
             }
         }

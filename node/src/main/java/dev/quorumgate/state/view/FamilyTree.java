@@ -34,10 +34,10 @@ final class FamilyTree extends GroupFamilies {
     }
 
     @Override
-    public List<GroupFamily> all() {
-        List<GroupFamily> all = new ArrayList<>(size());
-        byName.forEachEntry((name, family) -> all.add(family));
-        return all;
+    public List<GroupFamily> toList() {
+        List<GroupFamily> families = new ArrayList<>(size());
+        byName.forEachEntry((name, family) -> families.add(family));
+        return families;
     }
 
     @Override
@@ -67,12 +67,12 @@ final class FamilyTree extends GroupFamilies {
 
     @Override
     public long seriesCount() {
-        return all().stream().mapToLong(GroupFamily::metricCount).sum();
+        return toList().stream().mapToLong(GroupFamily::metricCount).sum();
     }
 
     @Override
     public long metricBytes() {
-        return all().stream().mapToLong(family -> family.byteCount()).sum();
+        return toList().stream().mapToLong(family -> family.byteCount()).sum();
     }
 
     @Override
@@ -81,7 +81,7 @@ final class FamilyTree extends GroupFamilies {
     }
 
     @Override
-    public void visitDifferences(GroupFamilies before, SortedTree.Differing<String, GroupFamily> visitor) {
+    public void visitDifferences(GroupFamilies before, SortedTree.DiffVisitor<String, GroupFamily> visitor) {
         if (before instanceof FamilyTree tree) {
             byName.visitDifferences(tree.byName, visitor);
         } else {

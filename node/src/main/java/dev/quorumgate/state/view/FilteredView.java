@@ -18,13 +18,13 @@ final class FilteredView {
         long series = 0;
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {
-                series += TimeFamilies.EACH + leaf.value(i).families().seriesCount();
+                series += TimeFamilies.SERIES_PER_GROUP + leaf.value(i).families().seriesCount();
             }
         }
         History history = view.history()
                 .with(view.history().trash().filter(isKept))
-                .with(view.history().refused().filter(isKept))
-                .with(view.history().gone().filter(isKept));
+                .with(view.history().refusedGroups().filter(isKept))
+                .with(view.history().tombstones().filter(isKept));
         return new StateView(
                 view.position(),
                 series,

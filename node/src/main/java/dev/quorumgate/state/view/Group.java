@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stored group: the metric families, timestamps and runs of one grouping key.
  *
- * @param since the sequence number of the command that created the group
+ * @param createdSequence the sequence number of the command that created the group
  * @param pushSequence the sequence number of the last push or restore, or 0 if there was none since
  *     {@link LogFormat#BOUNDED_WORK}
  * @param pushTimeNanos the time of the last successful push in Unix nanoseconds, or 0 for never
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Group(
         GroupingKey key,
-        long since,
+        long createdSequence,
         long pushSequence,
         long pushTimeNanos,
         Failure failure,
@@ -46,7 +46,7 @@ public record Group(
         boolean hasExports,
         boolean isRenamed,
         RunHistory runs,
-        RunIntervals pace) {
+        RunIntervals runIntervals) {
     /**
      * A group's last refused push.
      *
@@ -60,20 +60,20 @@ public record Group(
         public static final Failure NEVER = new Failure(0, "", "");
 
         public Failure {
-            reason = Utf16.cut(reason, REASON_LENGTH_MAX);
+            reason = Utf16.truncate(reason, REASON_LENGTH_MAX);
         }
     }
 
     /** Returns a group to which nothing was pushed yet. */
-    public static Group empty(GroupingKey key, long since) {
+    public static Group empty(GroupingKey key, long createdSequence) {
         return new Group(
                 key,
-                since,
+                createdSequence,
                 0,
                 0,
                 Failure.NEVER,
                 RecentPushers.NONE,
-                GroupFamilies.none(),
+                GroupFamilies.empty(),
                 0,
                 false,
                 false,
@@ -89,16 +89,16 @@ public record Group(
 
     /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
     public @Nullable GroupFamily family(String name) {
-        return TimeFamilies.reserves(name) ? new GroupFamily(metrics(name), since, 0, 0) : families.get(name);
+        return TimeFamilies.isReservedName(name) ? new GroupFamily(metrics(name), createdSequence, 0, 0) : families.get(name);
     }
 
     /** Returns the metrics of the named family, which must exist in this group. */
     public MetricFamily metrics(String name) {
         if (name.equals(TimeFamilies.PUSH_TIME.name())) {
-            return TimeFamilies.pushTime(key, pushTimeNanos);
+            return TimeFamilies.pushTimeGauge(key, pushTimeNanos);
         }
         if (name.equals(TimeFamilies.FAILURE_TIME.name())) {
-            return TimeFamilies.failureTime(key, failure.timeNanos);
+            return TimeFamilies.failureTimeGauge(key, failure.timeNanos);
         }
         return Objects.requireNonNull(families.metrics(name), name);
     }
@@ -124,8 +124,8 @@ public record Group(
 
     /** Returns when the last run ended, with a push or a ping, in Unix nanoseconds; 0 for never. */
     public long lastRunNanos() {
-        long last = Math.max(pace.lastNanos(), pushTimeNanos == pace.emptyPushNanos() ? 0 : pushTimeNanos);
-        List<Run> pings = runs.pings().ended();
+        long last = Math.max(runIntervals.lastNanos(), pushTimeNanos == runIntervals.emptyPushNanos() ? 0 : pushTimeNanos);
+        List<Run> pings = runs.pings().finishedRuns();
         return pings.isEmpty()
                 ? last
                 : Math.max(last, pings.get(pings.size() - 1).timeNanos());
@@ -135,13 +135,13 @@ public record Group(
      * Returns whether this group tombstone is still expected to run. Job-wide settings alone do not make a group that
      * deleted itself expected.
      */
-    public boolean isCheck() {
-        return isExpired || runs.stated().isPresent();
+    public boolean isStillExpected() {
+        return isExpired || runs.pingSettings().isPresent();
     }
 
     /** Returns the run intervals, deriving them from the last run time if none are stored, as after a single run. */
-    public RunIntervals paceSoFar() {
-        return pace.isEmpty() && lastRunNanos() != 0 ? RunIntervals.of(lastRunNanos()) : pace;
+    public RunIntervals effectiveRunIntervals() {
+        return runIntervals.isEmpty() && lastRunNanos() != 0 ? RunIntervals.of(lastRunNanos()) : runIntervals;
     }
 
     /**
@@ -149,10 +149,10 @@ public record Group(
      * push time, this ignores pings.
      */
     public long metricsPushNanos() {
-        return familyNames().stream().allMatch(RunFamilies::has)
+        return familyNames().stream().allMatch(RunFamilies::isRunFamily)
                 ? 0
-                : families.all().stream()
-                        .filter(family -> !RunFamilies.has(family.name()))
+                : families.toList().stream()
+                        .filter(family -> !RunFamilies.isRunFamily(family.name()))
                         .mapToLong(GroupFamily::pushedAtNanos)
                         .max()
                         .orElse(0);
@@ -164,8 +164,8 @@ public record Group(
      */
     public long firstRunNanos() {
         return Stream.concat(
-                        runs.pings().ended().stream().map(Run::beginNanos),
-                        runs.pings().open().stream().map(PingHistory.Start::timeNanos))
+                        runs.pings().finishedRuns().stream().map(Run::startOrEndNanos),
+                        runs.pings().openStarts().stream().map(PingHistory.Start::timeNanos))
                 .min(Comparator.naturalOrder())
                 .orElse(Math.max(pushTimeNanos, failure.timeNanos));
     }
@@ -174,7 +174,7 @@ public record Group(
      * Returns whether the group's values are totals, because of a rule or OTLP exports. The state machine must not call
      * this method, because its rule matching is not metered.
      */
-    public boolean isSum(Rules rules) {
+    public boolean isAggregated(Rules rules) {
         return hasExports || rules.aggregationOf(key).isPresent();
     }
 
@@ -194,7 +194,7 @@ public record Group(
     /** Builds a modified copy of a group. */
     public static final class Builder {
         private GroupingKey key;
-        private long since;
+        private long createdSequence;
         private long pushSequence;
         private long pushTimeNanos;
         private Failure failure;
@@ -205,11 +205,11 @@ public record Group(
         private boolean hasExports;
         private boolean isRenamed;
         private RunHistory runs;
-        private RunIntervals pace;
+        private RunIntervals runIntervals;
 
         private Builder(Group group) {
             key = group.key;
-            since = group.since;
+            createdSequence = group.createdSequence;
             pushSequence = group.pushSequence;
             pushTimeNanos = group.pushTimeNanos;
             failure = group.failure;
@@ -220,17 +220,17 @@ public record Group(
             hasExports = group.hasExports;
             isRenamed = group.isRenamed;
             runs = group.runs;
-            pace = group.pace;
+            runIntervals = group.runIntervals;
         }
 
         public Builder key(GroupingKey next) {
-            isRenamed |= key.labels().contains(GroupingKey.NO_INSTANCE) && !next.has("instance");
+            isRenamed |= key.labels().contains(GroupingKey.NO_INSTANCE) && !next.hasLabel("instance");
             key = next;
             return this;
         }
 
-        public Builder since(long sequence) {
-            since = sequence;
+        public Builder createdSequence(long sequence) {
+            createdSequence = sequence;
             return this;
         }
 
@@ -240,7 +240,7 @@ public record Group(
         }
 
         /** Records a push, and clears the expired flag. */
-        public Builder pushed(long sequence, long timeNanos) {
+        public Builder recordPush(long sequence, long timeNanos) {
             pushSequence = sequence;
             pushTimeNanos = timeNanos;
             isExpired = false;
@@ -248,8 +248,8 @@ public record Group(
         }
 
         /** Marks the group as expired, which removes its metrics but keeps its timestamps. */
-        public Builder expired() {
-            families = GroupFamilies.none();
+        public Builder markExpired() {
+            families = GroupFamilies.empty();
             isExpired = true;
             hasExports = false;
             return this;
@@ -270,7 +270,7 @@ public record Group(
             return this;
         }
 
-        public Builder renewed(long nanos) {
+        public Builder renewedNanos(long nanos) {
             renewedNanos = nanos;
             return this;
         }
@@ -285,15 +285,15 @@ public record Group(
             return this;
         }
 
-        public Builder pace(RunIntervals next) {
-            pace = next;
+        public Builder runIntervals(RunIntervals next) {
+            runIntervals = next;
             return this;
         }
 
         public Group build() {
             return new Group(
                     key,
-                    since,
+                    createdSequence,
                     pushSequence,
                     pushTimeNanos,
                     failure,
@@ -304,7 +304,7 @@ public record Group(
                     hasExports,
                     isRenamed,
                     runs,
-                    pace);
+                    runIntervals);
         }
     }
 
@@ -313,7 +313,7 @@ public record Group(
      * which later versions may reword, and the recent pushers, which an earlier version does not store.
      */
     public long hash() {
-        long hash = Hash64.mix(Hash64.mix(key.hash64(), since), pushTimeNanos);
+        long hash = Hash64.mix(Hash64.mix(key.hash64(), createdSequence), pushTimeNanos);
         hash = Hash64.mix(hash, failure.timeNanos);
         hash = Hash64.mix(hash, Hash64.of(failure.source));
         // Versions without these fields must get the same hash.
@@ -321,7 +321,7 @@ public record Group(
         hash = hasExports ? Hash64.mix(hash, 1) : hash;
         hash = isRenamed ? Hash64.mix(hash, 2) : hash;
         hash = runs.isEmpty() ? hash : Hash64.mix(hash, runs.hash());
-        hash = pace.isEmpty() ? hash : Hash64.mix(hash, pace.hash());
+        hash = runIntervals.isEmpty() ? hash : Hash64.mix(hash, runIntervals.hash());
         return renewedNanos == 0 && !isExpired ? hash : Hash64.mix(Hash64.mix(hash, renewedNanos), isExpired ? 1 : 0);
     }
 }

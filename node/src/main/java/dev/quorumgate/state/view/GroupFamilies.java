@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     GroupFamilies() {}
 
-    public static GroupFamilies none() {
+    public static GroupFamilies empty() {
         return PackedFamilies.EMPTY;
     }
 
     /** Creates an instance from families that are sorted by name and have unique names. */
     public static GroupFamilies of(List<GroupFamily> sorted) {
-        return none().with(sorted, List.of());
+        return empty().with(sorted, List.of());
     }
 
     public abstract int size();
 
     public abstract List<String> names();
 
-    public abstract List<GroupFamily> all();
+    public abstract List<GroupFamily> toList();
 
     /** Returns the family with this name; null if there is none. */
     public abstract @Nullable GroupFamily get(String name);
@@ -80,31 +80,31 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
      * Calls {@code visitor} for each family that differs from {@code before}, and possibly for some unchanged families.
      * Families that still exist are visited in name order.
      */
-    public void visitDifferences(GroupFamilies before, SortedTree.Differing<String, GroupFamily> visitor) {
-        List<GroupFamily> all = all();
-        for (String gone : before.namesExcept(all)) {
-            visitor.differs(gone, before.get(gone), null);
+    public void visitDifferences(GroupFamilies before, SortedTree.DiffVisitor<String, GroupFamily> visitor) {
+        List<GroupFamily> families = toList();
+        for (String removedName : before.namesExcept(families)) {
+            visitor.onDifference(removedName, before.get(removedName), null);
         }
-        for (GroupFamily now : all) {
-            GroupFamily old = before.get(now.name());
-            if (old == null || !now.equals(old)) {
-                visitor.differs(now.name(), old, now);
+        for (GroupFamily current : families) {
+            GroupFamily old = before.get(current.name());
+            if (old == null || !current.equals(old)) {
+                visitor.onDifference(current.name(), old, current);
             }
         }
     }
 
     @Override
     public final boolean equals(Object other) {
-        return other instanceof GroupFamilies families && all().equals(families.all());
+        return other instanceof GroupFamilies families && toList().equals(families.toList());
     }
 
     @Override
     public final int hashCode() {
-        return all().hashCode();
+        return toList().hashCode();
     }
 
     @Override
     public final String toString() {
-        return all().toString();
+        return toList().toString();
     }
 }

@@ -25,47 +25,47 @@ public final class GroupFamily {
     private final FamilyMetadata metadata;
     private final byte[] metrics;
     private final @Nullable SeriesTree tree;
-    private final int[] landmarks;
+    private final int[] sparseIndex;
     private final int metricCount;
     private final long metricsHash;
-    private final long heldSince;
+    private final long createdSequence;
     private final long pushedAtNanos;
     private final long renewedNanos;
 
-    public GroupFamily(MetricFamily family, long heldSince, long pushedAtNanos, long renewedNanos) {
+    public GroupFamily(MetricFamily family, long createdSequence, long pushedAtNanos, long renewedNanos) {
         this.metadata = family.metadata();
         this.metrics = family.metrics();
         this.tree = null;
-        this.landmarks = SeriesFinder.landmarksOf(metrics);
+        this.sparseIndex = SeriesFinder.buildSparseIndex(metrics);
         this.metricCount = family.metricCount();
         this.metricsHash = Hash64.of(metrics);
-        this.heldSince = heldSince;
+        this.createdSequence = createdSequence;
         this.pushedAtNanos = pushedAtNanos;
         this.renewedNanos = renewedNanos;
     }
 
     public GroupFamily(
-            FamilyMetadata metadata, SeriesTree tree, long heldSince, long pushedAtNanos, long renewedNanos) {
+            FamilyMetadata metadata, SeriesTree tree, long createdSequence, long pushedAtNanos, long renewedNanos) {
         this.metadata = metadata;
         this.metrics = IN_TREE;
         this.tree = tree;
-        this.landmarks = SeriesFinder.landmarksOf(IN_TREE);
+        this.sparseIndex = SeriesFinder.buildSparseIndex(IN_TREE);
         this.metricCount = tree.size();
         this.metricsHash = tree.hash();
-        this.heldSince = heldSince;
+        this.createdSequence = createdSequence;
         this.pushedAtNanos = pushedAtNanos;
         this.renewedNanos = renewedNanos;
     }
 
-    private GroupFamily(GroupFamily values, FamilyMetadata metadata, long heldSince, long renewedNanos) {
+    private GroupFamily(GroupFamily source, FamilyMetadata metadata, long createdSequence, long renewedNanos) {
         this.metadata = metadata;
-        this.metrics = values.metrics;
-        this.tree = values.tree;
-        this.landmarks = values.landmarks;
-        this.metricCount = values.metricCount;
-        this.metricsHash = values.metricsHash;
-        this.heldSince = heldSince;
-        this.pushedAtNanos = values.pushedAtNanos;
+        this.metrics = source.metrics;
+        this.tree = source.tree;
+        this.sparseIndex = source.sparseIndex;
+        this.metricCount = source.metricCount;
+        this.metricsHash = source.metricsHash;
+        this.createdSequence = createdSequence;
+        this.pushedAtNanos = source.pushedAtNanos;
         this.renewedNanos = renewedNanos;
     }
 
@@ -80,11 +80,11 @@ public final class GroupFamily {
         }
         long[] latest = {renewedNanos};
         tree.byLabels().forEachEntry((labels, value) -> latest[0] = Math.max(latest[0], value.renewedNanos()));
-        return new GroupFamily(family(), heldSince, pushedAtNanos, latest[0]);
+        return new GroupFamily(family(), createdSequence, pushedAtNanos, latest[0]);
     }
 
     public MetricFamily family() {
-        return tree == null ? MetricFamily.ofCanonical(metadata, metrics, metricCount) : tree.family(metadata);
+        return tree == null ? MetricFamily.ofCanonical(metadata, metrics, metricCount) : tree.asFamily(metadata);
     }
 
     public String name() {
@@ -108,11 +108,11 @@ public final class GroupFamily {
     }
 
     /**
-     * Returns the sparse index of series offsets built by {@link SeriesFinder#landmarksOf}. The caller must not modify
+     * Returns the sparse index of series offsets built by {@link SeriesFinder#buildSparseIndex}. The caller must not modify
      * the array.
      */
-    int[] landmarks() {
-        return landmarks;
+    int[] sparseIndex() {
+        return sparseIndex;
     }
 
     public int metricCount() {
@@ -125,8 +125,8 @@ public final class GroupFamily {
     }
 
     /** Returns the sequence number of the command that added the family to the group with its current type. */
-    public long heldSince() {
-        return heldSince;
+    public long createdSequence() {
+        return createdSequence;
     }
 
     /** Returns the time of the push that wrote the family, in Unix nanoseconds. */
@@ -139,28 +139,28 @@ public final class GroupFamily {
         return renewedNanos;
     }
 
-    /** Returns a copy with a shared instance of equal metadata, and with the given {@link #heldSince}. */
-    public GroupFamily with(FamilyMetadata shared, long since) {
-        return new GroupFamily(this, shared, since, renewedNanos);
+    /** Returns a copy with a shared instance of equal metadata, and with the given {@link #createdSequence}. */
+    public GroupFamily with(FamilyMetadata shared, long sequence) {
+        return new GroupFamily(this, shared, sequence, renewedNanos);
     }
 
-    public GroupFamily renewed(long nanos) {
-        return new GroupFamily(this, metadata, heldSince, nanos);
+    public GroupFamily withRenewedNanos(long nanos) {
+        return new GroupFamily(this, metadata, createdSequence, nanos);
     }
 
     /** Returns a copy with the series replaced. */
     public GroupFamily with(SeriesTree series) {
-        return new GroupFamily(metadata, series, heldSince, pushedAtNanos, renewedNanos);
+        return new GroupFamily(metadata, series, createdSequence, pushedAtNanos, renewedNanos);
     }
 
     /** Returns whether both families have the same type, representation and label sets, ignoring values. */
-    public boolean hasSeriesOf(GroupFamily other) {
+    public boolean hasSameSeries(GroupFamily other) {
         if (metadata.type() != other.metadata.type() || metricCount != other.metricCount) {
             return false;
         }
         return tree == null
                 ? other.tree == null && MetricCursor.haveSameLabels(metrics, other.metrics)
-                : other.tree != null && other.tree.addedSince(tree).size() == 0;
+                : other.tree != null && other.tree.seriesAddedSince(tree).size() == 0;
     }
 
     /**
@@ -174,27 +174,27 @@ public final class GroupFamily {
     /** Returns this family's contribution to the state hash. */
     public long hash(GroupingKey key) {
         long hash = Hash64.mix(Hash64.mix(key.hash64(), metadata.hash64()), metricsHash);
-        hash = Hash64.mix(Hash64.mix(hash, heldSince), pushedAtNanos);
+        hash = Hash64.mix(Hash64.mix(hash, createdSequence), pushedAtNanos);
         return renewedNanos == 0 ? hash : Hash64.mix(hash, renewedNanos); // earlier versions lack this field
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof GroupFamily held
-                && heldSince == held.heldSince
-                && pushedAtNanos == held.pushedAtNanos
-                && renewedNanos == held.renewedNanos
-                && metricsHash == held.metricsHash
-                && family().equals(held.family());
+        return other instanceof GroupFamily that
+                && createdSequence == that.createdSequence
+                && pushedAtNanos == that.pushedAtNanos
+                && renewedNanos == that.renewedNanos
+                && metricsHash == that.metricsHash
+                && family().equals(that.family());
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(metadata, metricsHash, heldSince, pushedAtNanos);
+        return Objects.hash(metadata, metricsHash, createdSequence, pushedAtNanos);
     }
 
     @Override
     public String toString() {
-        return family() + " since " + heldSince + (renewedNanos == 0 ? "" : " renewed " + renewedNanos);
+        return family() + " since " + createdSequence + (renewedNanos == 0 ? "" : " renewed " + renewedNanos);
     }
 }

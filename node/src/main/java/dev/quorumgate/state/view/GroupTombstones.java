@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * a failed run must outlive its group, as must the later runs that resolve it. The limits are part of the log format.
  * Immutable.
  *
- * @param byWorth the tombstones in eviction order
+ * @param evictionOrder the tombstones in eviction order
  */
 public record GroupTombstones(
-        SortedTree<GroupingKey, Group> byKey, SortedTree<Group, Boolean> byWorth, long bytes, long hash) {
+        SortedTree<GroupingKey, Group> byKey, SortedTree<Group, Boolean> evictionOrder, long bytes, long hash) {
     public static final Comparator<Group> OLDEST_FIRST =
             Comparator.comparingLong(Group::pushSequence).thenComparing(Group::key);
 
     public static final GroupTombstones EMPTY = new GroupTombstones(
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(
-                    Comparator.<Group, Boolean>comparing(group -> group.runs().hasTrouble())
-                            .thenComparing(group -> group.runs().stated().isPresent())
-                            .thenComparing(group -> !group.pace().isEmpty())
+                    Comparator.<Group, Boolean>comparing(group -> group.runs().isFailedOrUnfinished())
+                            .thenComparing(group -> group.runs().pingSettings().isPresent())
+                            .thenComparing(group -> !group.runIntervals().isEmpty())
                             .thenComparing(OLDEST_FIRST)),
             0,
             0);
@@ -35,7 +35,7 @@ public record GroupTombstones(
     private static final long GROUP_BYTES = 400;
     private static final int KEY_BYTES_MAX = 1000;
 
-    public List<Group> ofJob(String job) {
+    public List<Group> tombstonesForJob(String job) {
         return byKey.isEmpty()
                 ? List.of()
                 : byKey.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job));
@@ -45,7 +45,7 @@ public record GroupTombstones(
      * Returns a copy with only the matching keys, for reading only: the eviction order, size and hash are not updated.
      */
     GroupTombstones filter(Predicate<GroupingKey> isKept) {
-        return new GroupTombstones(byKey.filter(isKept), byWorth, bytes, hash);
+        return new GroupTombstones(byKey.filter(isKept), evictionOrder, bytes, hash);
     }
 
     /** Returns a copy with the group added as is, such as a tombstone loaded from storage. */
@@ -53,7 +53,7 @@ public record GroupTombstones(
         GroupTombstones rest = without(group.key());
         return new GroupTombstones(
                 rest.byKey.with(group.key(), group),
-                rest.byWorth.with(group, true),
+                rest.evictionOrder.with(group, true),
                 rest.bytes + bytesOf(group),
                 rest.hash + hashOf(group));
     }
@@ -63,10 +63,10 @@ public record GroupTombstones(
         return old == null
                 ? this
                 : new GroupTombstones(
-                        byKey.without(key), byWorth.without(old), bytes - bytesOf(old), hash - hashOf(old));
+                        byKey.without(key), evictionOrder.without(old), bytes - bytesOf(old), hash - hashOf(old));
     }
 
-    public static boolean fits(Group group) {
+    public static boolean isKeyWithinLimit(Group group) {
         return group.key().encoded().length <= KEY_BYTES_MAX;
     }
 
@@ -75,13 +75,13 @@ public record GroupTombstones(
      * long.
      */
     public GroupTombstones withRunsOf(Group group) {
-        return !fits(group)
+        return !isKeyWithinLimit(group)
                 ? this
                 : with(group.toBuilder()
-                        .families(GroupFamilies.none())
+                        .families(GroupFamilies.empty())
                         .failure(Group.Failure.NEVER)
                         .sources(RecentPushers.NONE)
-                        .runs(group.runs().withoutTimes())
+                        .runs(group.runs().withoutPushTimes())
                         .build());
     }
 
@@ -89,12 +89,12 @@ public record GroupTombstones(
      * Returns the next tombstone to evict, or null if the table is within its limit. Only tombstones with settings, or
      * with failed or unfinished runs, may exceed the heap budget.
      */
-    public @Nullable Group excess(long roomBytes) {
-        Group least = byWorth.firstKey();
-        boolean isValuable = least == null
-                || least.runs().hasTrouble()
-                || least.runs().stated().isPresent();
-        return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, roomBytes))) ? least : null;
+    public @Nullable Group nextToEvict(long budgetBytes) {
+        Group candidate = evictionOrder.firstKey();
+        boolean isValuable = candidate == null
+                || candidate.runs().isFailedOrUnfinished()
+                || candidate.runs().pingSettings().isPresent();
+        return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, budgetBytes))) ? candidate : null;
     }
 
     private static long bytesOf(Group group) {

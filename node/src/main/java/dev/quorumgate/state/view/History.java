@@ -29,35 +29,35 @@ public final class History {
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
     private final Trash trash;
-    private final IdempotencyKeys keys;
+    private final IdempotencyKeys idempotencyKeys;
     private final AppliedBatches batches;
     private final ImportedKeys imports;
-    private final RefusedGroups refused;
+    private final RefusedGroups refusedGroups;
     private final Senders senders;
-    private final JobRunCounterTable ledgers;
-    private final GroupTombstones gone;
+    private final JobRunCounterTable runCounters;
+    private final GroupTombstones tombstones;
 
     private History(
             SortedTree<String, PushHistory> jobs,
             long jobsHash,
             Trash trash,
-            IdempotencyKeys keys,
+            IdempotencyKeys idempotencyKeys,
             AppliedBatches batches,
             ImportedKeys imports,
-            RefusedGroups refused,
+            RefusedGroups refusedGroups,
             Senders senders,
-            JobRunCounterTable ledgers,
-            GroupTombstones gone) {
+            JobRunCounterTable runCounters,
+            GroupTombstones tombstones) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
-        this.keys = keys;
+        this.idempotencyKeys = idempotencyKeys;
         this.batches = batches;
         this.imports = imports;
-        this.refused = refused;
+        this.refusedGroups = refusedGroups;
         this.senders = senders;
-        this.ledgers = ledgers;
-        this.gone = gone;
+        this.runCounters = runCounters;
+        this.tombstones = tombstones;
     }
 
     /**
@@ -72,8 +72,8 @@ public final class History {
         return trash;
     }
 
-    public IdempotencyKeys keys() {
-        return keys;
+    public IdempotencyKeys idempotencyKeys() {
+        return idempotencyKeys;
     }
 
     public AppliedBatches batches() {
@@ -84,25 +84,25 @@ public final class History {
         return imports;
     }
 
-    public RefusedGroups refused() {
-        return refused;
+    public RefusedGroups refusedGroups() {
+        return refusedGroups;
     }
 
     public Senders senders() {
         return senders;
     }
 
-    public JobRunCounterTable ledgers() {
-        return ledgers;
+    public JobRunCounterTable runCounters() {
+        return runCounters;
     }
 
-    public GroupTombstones gone() {
-        return gone;
+    public GroupTombstones tombstones() {
+        return tombstones;
     }
 
     /** Returns the quota currently used by the trash, the senders and the idempotency keys. */
     public TableQuota usedQuota() {
-        return new TableQuota(trash.bytes(), senders.bytes(), keys.byId().size());
+        return new TableQuota(trash.bytes(), senders.bytes(), idempotencyKeys.byId().size());
     }
 
     /**
@@ -117,67 +117,67 @@ public final class History {
     public long hash() {
         return jobsHash
                 + trash.hash()
-                + keys.hash()
+                + idempotencyKeys.hash()
                 + batches.hash()
                 + imports.hash()
-                + refused.hash()
+                + refusedGroups.hash()
                 + senders.hash()
-                + ledgers.hash()
-                + gone.hash();
+                + runCounters.hash()
+                + tombstones.hash();
     }
 
     public History with(Trash next) {
-        return new History(jobs, jobsHash, next, keys, batches, imports, refused, senders, ledgers, gone);
+        return new History(jobs, jobsHash, next, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(IdempotencyKeys next) {
-        return new History(jobs, jobsHash, trash, next, batches, imports, refused, senders, ledgers, gone);
+        return new History(jobs, jobsHash, trash, next, batches, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(AppliedBatches next) {
-        return new History(jobs, jobsHash, trash, keys, next, imports, refused, senders, ledgers, gone);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, next, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(ImportedKeys next) {
-        return new History(jobs, jobsHash, trash, keys, batches, next, refused, senders, ledgers, gone);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, next, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(RefusedGroups next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, next, senders, ledgers, gone);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, next, senders, runCounters, tombstones);
     }
 
     public History with(Senders next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, next, ledgers, gone);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, next, runCounters, tombstones);
     }
 
     public History with(JobRunCounterTable next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, next, gone);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, next, tombstones);
     }
 
     public History with(GroupTombstones next) {
-        return new History(jobs, jobsHash, trash, keys, batches, imports, refused, senders, ledgers, next);
+        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, next);
     }
 
     public History withJob(String job, PushHistory pushes) {
         return new History(
                 jobs.with(job, pushes),
-                hashWithout(job) + pushes.hash(Hash64.of(job)),
+                hashWithoutJob(job) + pushes.hash(Hash64.of(job)),
                 trash,
-                keys,
+                idempotencyKeys,
                 batches,
                 imports,
-                refused,
+                refusedGroups,
                 senders,
-                ledgers,
-                gone);
+                runCounters,
+                tombstones);
     }
 
     public History withoutJob(String job) {
         return new History(
-                jobs.without(job), hashWithout(job), trash, keys, batches, imports, refused, senders, ledgers, gone);
+                jobs.without(job), hashWithoutJob(job), trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
-    private long hashWithout(String job) {
+    private long hashWithoutJob(String job) {
         PushHistory old = jobs.get(job);
         return old == null ? jobsHash : jobsHash - old.hash(Hash64.of(job));
     }

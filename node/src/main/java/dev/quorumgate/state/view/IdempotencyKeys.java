@@ -19,10 +19,10 @@ public final class IdempotencyKeys {
     public static final int KEYS_MAX = 200_000;
 
     public static final IdempotencyKeys EMPTY = new IdempotencyKeys(
-            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(Use::sequence)), 0);
+            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(AcceptedRequest::sequence)), 0);
 
     /** An accepted request that carried an idempotency key. {@code fingerprint} is a hash of its metrics. */
-    public record Use(UUID id, long fingerprint, long sequence, long timeNanos) {
+    public record AcceptedRequest(UUID id, long fingerprint, long sequence, long timeNanos) {
         public boolean isExpired(long nowNanos) {
             return nowNanos - timeNanos > RETENTION.toNanos();
         }
@@ -33,11 +33,11 @@ public final class IdempotencyKeys {
         }
     }
 
-    private final SortedTree<UUID, Use> byId;
-    private final SortedTree<Use, Boolean> oldestFirst;
+    private final SortedTree<UUID, AcceptedRequest> byId;
+    private final SortedTree<AcceptedRequest, Boolean> oldestFirst;
     private final long hash;
 
-    private IdempotencyKeys(SortedTree<UUID, Use> byId, SortedTree<Use, Boolean> oldestFirst, long hash) {
+    private IdempotencyKeys(SortedTree<UUID, AcceptedRequest> byId, SortedTree<AcceptedRequest, Boolean> oldestFirst, long hash) {
         this.byId = byId;
         this.oldestFirst = oldestFirst;
         this.hash = hash;
@@ -47,7 +47,7 @@ public final class IdempotencyKeys {
      * Derives an ID from an idempotency key and the request's grouping keys, so that a client may use one run ID as the
      * key for every group it pushes.
      */
-    public static UUID idOf(UUID key, List<Command.Push> pushes) {
+    public static UUID deriveRequestId(UUID key, List<Command.Push> pushes) {
         long high = key.getMostSignificantBits();
         for (Command.Push push : pushes) {
             high = Hash64.mix(high, push.key().hash64());
@@ -65,41 +65,41 @@ public final class IdempotencyKeys {
         return hash;
     }
 
-    public SortedTree<UUID, Use> byId() {
+    public SortedTree<UUID, AcceptedRequest> byId() {
         return byId;
     }
 
     /** Returns how long retries are deduplicated, which is less than a day at high push rates. */
-    public Duration window(long nowNanos, long room) {
-        Use oldest = oldestFirst.firstKey();
-        return oldest == null || byId.size() < Math.min(KEYS_MAX, room)
+    public Duration deduplicationWindow(long nowNanos, long capacity) {
+        AcceptedRequest oldest = oldestFirst.firstKey();
+        return oldest == null || byId.size() < Math.min(KEYS_MAX, capacity)
                 ? RETENTION
                 : Duration.ofNanos(nowNanos - oldest.timeNanos);
     }
 
     /** Returns a copy with the request added, replacing any expired request with the same ID. */
-    public IdempotencyKeys with(Use use) {
-        Use old = byId.get(use.id);
+    public IdempotencyKeys with(AcceptedRequest request) {
+        AcceptedRequest old = byId.get(request.id);
         IdempotencyKeys rest = old == null ? this : without(old);
         return new IdempotencyKeys(
-                rest.byId.with(use.id, use), rest.oldestFirst.with(use, true), rest.hash + use.hash());
+                rest.byId.with(request.id, request), rest.oldestFirst.with(request, true), rest.hash + request.hash());
     }
 
     /**
      * Returns whether the oldest key must be evicted, because it has expired or the table exceeds {@link #KEYS_MAX} or
      * the given capacity.
      */
-    public boolean hasExcess(long nowNanos, long room) {
-        Use oldest = oldestFirst.firstKey();
-        return oldest != null && (byId.size() > Math.min(KEYS_MAX, room) || oldest.isExpired(nowNanos));
+    public boolean needsEviction(long nowNanos, long capacity) {
+        AcceptedRequest oldest = oldestFirst.firstKey();
+        return oldest != null && (byId.size() > Math.min(KEYS_MAX, capacity) || oldest.isExpired(nowNanos));
     }
 
     public IdempotencyKeys withoutOldest() {
         return without(Objects.requireNonNull(oldestFirst.firstKey()));
     }
 
-    private IdempotencyKeys without(Use use) {
-        return new IdempotencyKeys(byId.without(use.id), oldestFirst.without(use), hash - use.hash());
+    private IdempotencyKeys without(AcceptedRequest request) {
+        return new IdempotencyKeys(byId.without(request.id), oldestFirst.without(request), hash - request.hash());
     }
 
     long hash() {

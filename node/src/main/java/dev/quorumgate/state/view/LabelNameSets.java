@@ -20,7 +20,7 @@ public final class LabelNameSets {
 
     static final LabelNameSets EMPTY = new LabelNameSets(SortedTree.empty(BY_NAMES), MixedLabelJobs.NONE);
 
-    private static final long VISIT_STEPS = 15;
+    private static final long VISIT_UNITS = 15;
 
     /** The assumed number of comparisons per tree lookup, for work metering. */
     private static final long COMPARISONS = 20;
@@ -35,14 +35,14 @@ public final class LabelNameSets {
 
     /** Returns a copy that counts a newly added key. {@code others} holds all other groups. */
     public LabelNameSets with(GroupingKey key, SortedTree<GroupingKey, ?> others) {
-        List<String> names = key.names();
+        List<String> names = key.labelNames();
         Integer count = groupCounts.get(names);
         return new LabelNameSets(groupCounts.with(names, count == null ? 1 : count + 1), mixedJobs.with(key, others));
     }
 
     /** Returns a copy that no longer counts a removed key. {@code others} holds the remaining groups. */
     public LabelNameSets without(GroupingKey key, SortedTree<GroupingKey, ?> others) {
-        List<String> names = key.names();
+        List<String> names = key.labelNames();
         Integer count = groupCounts.get(names);
         if (count == null) {
             throw new IllegalStateException("no group has the label names " + names);
@@ -53,20 +53,20 @@ public final class LabelNameSets {
     }
 
     /** Returns whether a job's groups use more than one set of label names. */
-    public boolean areMixedIn(String job) {
-        return mixedJobs.has(job);
+    public boolean hasMixedLabelNames(String job) {
+        return mixedJobs.contains(job);
     }
 
     /** Returns whether every grouping key has exactly the given label names. */
-    public boolean hasOnly(List<String> names) {
+    public boolean containsOnly(List<String> names) {
         return groupCounts.isEmpty() || (groupCounts.size() == 1 && names.equals(groupCounts.firstKey()));
     }
 
     /** A subset of a series' label names, represented by their positions in the label list. */
-    public static final class Contained {
+    public static final class Subset {
         private final int[] positions;
 
-        private Contained(int[] positions) {
+        private Subset(int[] positions) {
             this.positions = positions;
         }
 
@@ -75,7 +75,7 @@ public final class LabelNameSets {
         }
 
         /** Returns whether {@code isMarked} is true at the position of any label in this subset. */
-        public boolean hasAnyOf(boolean[] isMarked) {
+        public boolean containsMarkedLabel(boolean[] isMarked) {
             for (int position : positions) {
                 if (isMarked[position]) {
                     return true;
@@ -90,12 +90,12 @@ public final class LabelNameSets {
          *
          * @param labels the series' labels, with the same names as in the subset search
          */
-        public GroupingKey keyFrom(List<Label> labels) {
-            List<Label> chosen = new ArrayList<>(positions.length);
+        public GroupingKey toGroupingKey(List<Label> labels) {
+            List<Label> selected = new ArrayList<>(positions.length);
             for (int position : positions) {
-                chosen.add(labels.get(position));
+                selected.add(labels.get(position));
             }
-            return GroupingKey.of(chosen);
+            return GroupingKey.of(selected);
         }
     }
 
@@ -106,26 +106,26 @@ public final class LabelNameSets {
      *
      * @param names sorted, distinct label names
      */
-    List<Contained> containedIn(List<String> names, List<String> except, WorkBudget effort) {
-        List<Contained> contained = new ArrayList<>();
+    List<Subset> findSubsets(List<String> names, List<String> except, WorkBudget budget) {
+        List<Subset> subsets = new ArrayList<>();
         List<String> from = List.of();
         while (from != null) {
             List<String> set = groupCounts.ceilingKey(from);
-            if (set == null || !effort.spend(VISIT_STEPS + 2L * set.size(), bytesToCompare(set))) {
-                return contained;
+            if (set == null || !budget.spend(VISIT_UNITS + 2L * set.size(), bytesToCompare(set))) {
+                return subsets;
             }
             int[] positions = new int[set.size()];
-            int found = find(set, names, positions);
+            int found = matchPrefix(set, names, positions);
             if (found == set.size()) {
                 if (!set.equals(except)) {
-                    contained.add(new Contained(positions));
+                    subsets.add(new Subset(positions));
                 }
-                from = followedBy(set, found, "");
+                from = appendToPrefix(set, found, "");
             } else {
-                from = next(set, found, names, positions);
+                from = nextSearchKey(set, found, names, positions);
             }
         }
-        return contained;
+        return subsets;
     }
 
     /**
@@ -134,7 +134,7 @@ public final class LabelNameSets {
      * @param positions receives each name's position, or the insertion point for the missing name
      * @return the number of names found
      */
-    private static int find(List<String> set, List<String> names, int[] positions) {
+    private static int matchPrefix(List<String> set, List<String> names, int[] positions) {
         int from = 0;
         for (int i = 0; i < positions.length; i++) {
             int position =
@@ -152,19 +152,19 @@ public final class LabelNameSets {
      * Returns a lower bound for the next possible subset, or null if there is none. Keeps the longest usable prefix of
      * the matched names, and advances the name after it.
      */
-    private static @Nullable List<String> next(List<String> set, int found, List<String> names, int[] positions) {
+    private static @Nullable List<String> nextSearchKey(List<String> set, int found, List<String> names, int[] positions) {
         if (positions[found] < names.size()) {
-            return followedBy(set, found, names.get(positions[found]));
+            return appendToPrefix(set, found, names.get(positions[found]));
         }
         for (int i = found - 1; i >= 0; i--) {
             if (positions[i] + 1 < names.size()) {
-                return followedBy(set, i, names.get(positions[i] + 1));
+                return appendToPrefix(set, i, names.get(positions[i] + 1));
             }
         }
         return null;
     }
 
-    private static List<String> followedBy(List<String> set, int count, String name) {
+    private static List<String> appendToPrefix(List<String> set, int count, String name) {
         List<String> names = new ArrayList<>(set.subList(0, count));
         names.add(name);
         return names;

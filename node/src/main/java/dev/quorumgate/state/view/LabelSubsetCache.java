@@ -6,35 +6,35 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Caches the results of {@link LabelNameSets#containedIn} until the label name sets change. Most families in a push
+ * Caches the results of {@link LabelNameSets#findSubsets} until the label name sets change. Most families in a push
  * have the same label names.
  */
 public final class LabelSubsetCache {
     private final Supplier<LabelNameSets> current;
-    private final Map<List<String>, List<LabelNameSets.Contained>> byNames = new TreeMap<>(LabelNameSets.BY_NAMES);
+    private final Map<List<String>, List<LabelNameSets.Subset>> byNames = new TreeMap<>(LabelNameSets.BY_NAMES);
 
     // The inputs for which the cached results are valid.
     private LabelNameSets sets = LabelNameSets.EMPTY;
     private List<String> except = List.of();
 
-    private long stepsOfFailedTrials;
+    private long abortedSearchWork;
 
     public LabelSubsetCache(Supplier<LabelNameSets> current) {
         this.current = current;
     }
 
     /**
-     * Returns the result of {@link LabelNameSets#containedIn}, and caches it if the search completes within the budget.
+     * Returns the result of {@link LabelNameSets#findSubsets}, and caches it if the search completes within the budget.
      */
-    public List<LabelNameSets.Contained> of(List<String> names, List<String> ownNames, WorkBudget trial) {
-        forgetUnless(ownNames);
-        List<LabelNameSets.Contained> known = byNames.get(names);
-        if (known != null) {
-            return known;
+    public List<LabelNameSets.Subset> findSubsets(List<String> names, List<String> groupLabelNames, WorkBudget budget) {
+        clearIfStale(groupLabelNames);
+        List<LabelNameSets.Subset> cached = byNames.get(names);
+        if (cached != null) {
+            return cached;
         }
-        List<LabelNameSets.Contained> found = sets.containedIn(names, except, trial);
-        if (trial.isExceeded()) {
-            stepsOfFailedTrials += trial.spent();
+        List<LabelNameSets.Subset> found = sets.findSubsets(names, except, budget);
+        if (budget.isExceeded()) {
+            abortedSearchWork += budget.unitsSpent();
         } else {
             byNames.put(names, found);
         }
@@ -45,17 +45,17 @@ public final class LabelSubsetCache {
      * Returns the work units spent on searches that exceeded their budget. Giving the next search at least this budget
      * doubles the total on each failure, so few searches fail.
      */
-    public long stepsOfFailedTrials() {
-        return stepsOfFailedTrials;
+    public long abortedSearchWork() {
+        return abortedSearchWork;
     }
 
     /** Clears the cache if the label name sets or the pushed group's label names have changed. */
-    private void forgetUnless(List<String> ownNames) {
-        if (current.get() != sets || !ownNames.equals(except)) {
+    private void clearIfStale(List<String> groupLabelNames) {
+        if (current.get() != sets || !groupLabelNames.equals(except)) {
             sets = current.get();
-            except = ownNames;
+            except = groupLabelNames;
             byNames.clear();
-            stepsOfFailedTrials = 0;
+            abortedSearchWork = 0;
         }
     }
 }

@@ -19,20 +19,20 @@ public final class LastSuccess {
      * Returns the earliest timestamp among the gauge's series in Unix seconds, 0 if there is no valid timestamp, or
      * empty if the group was not pushed.
      */
-    public static Optional<Long> of(Group group, String name) {
-        GroupFamily held = group.families().get(name);
-        Optional<Long> kept = group.runs().pushes().stream()
-                .filter(run -> run.detail().equals(name))
+    public static Optional<Long> readSeconds(Group group, String gaugeName) {
+        GroupFamily gauge = group.families().get(gaugeName);
+        Optional<Long> saved = group.runs().pushes().stream()
+                .filter(run -> run.detail().equals(gaugeName))
                 .findAny()
                 .map(run -> (long) run.value());
-        if (held == null && (kept.isPresent() || group.families().size() == 0 || group.pushTimeNanos() == 0)) {
-            return kept;
+        if (gauge == null && (saved.isPresent() || group.families().size() == 0 || group.pushTimeNanos() == 0)) {
+            return saved;
         }
-        double earliest = held == null ? 0 : Double.MAX_VALUE;
+        double earliest = gauge == null ? 0 : Double.MAX_VALUE;
         for (MetricCursor series =
-                        held == null ? new MetricCursor() : held.family().cursor();
+                        gauge == null ? new MetricCursor() : gauge.family().cursor();
                 series.nextMetric(); ) {
-            var value = CumulativeToDelta.decode(series.value());
+            var value = CumulativeToDelta.decodeValue(series.value());
             earliest = Math.min(
                     earliest, value.getGauge().getValue() + value.getUntyped().getValue());
         }
@@ -43,13 +43,13 @@ public final class LastSuccess {
     /**
      * Returns a copy of an expiring group with the gauge's value saved in its run history, unless the last push failed.
      */
-    public static Group kept(Group group, String name) {
-        return of(group, name)
-                .filter(any -> !group.isExpired() && group.runs().problem().isEmpty())
+    public static Group saveInRunHistory(Group group, String gaugeName) {
+        return readSeconds(group, gaugeName)
+                .filter(unused -> !group.isExpired() && group.runs().lastPushFailure().isEmpty())
                 .map(seconds -> group.toBuilder()
                         .runs(group.runs()
                                 .with(Run.ofPush(
-                                        Run.Kind.RECOVERED, group.pushTimeNanos(), (double) seconds, name, "")))
+                                        Run.Kind.RECOVERED, group.pushTimeNanos(), (double) seconds, gaugeName, "")))
                         .build())
                 .orElse(group);
     }

@@ -14,14 +14,14 @@ import java.util.Map;
  */
 public final class MeteredSelectorMatcher implements SelectorMatcher {
     /** The number of pattern instructions per input character that cost one {@link EntryWorkMeter} work unit. */
-    private static final long INSTRUCTIONS_PER_STEP = 8;
+    private static final long INSTRUCTIONS_PER_UNIT = 8;
 
     private static final long LABEL_BYTES = 8;
-    private static final long PATTERN_STEPS = 2;
+    private static final long PATTERN_UNITS = 2;
 
     private final EntryWorkMeter work;
-    private final Map<LabelMatcher, Map<String, Boolean>> known = new HashMap<>();
-    private int remembered;
+    private final Map<LabelMatcher, Map<String, Boolean>> matchCache = new HashMap<>();
+    private int cacheSize;
 
     public MeteredSelectorMatcher(EntryWorkMeter work) {
         this.work = work;
@@ -29,10 +29,10 @@ public final class MeteredSelectorMatcher implements SelectorMatcher {
 
     @Override
     public boolean matches(GroupSelector selector, GroupingKey key) {
-        work.spendExcused(EntryWorkMeter.Kind.RULES, 0, LABEL_BYTES);
-        for (LabelMatcher matcher : selector.cheapestFirst()) {
-            String value = matcher.valueIn(key);
-            work.spendExcused(
+        work.spendExempt(EntryWorkMeter.Kind.RULES, 0, LABEL_BYTES);
+        for (LabelMatcher matcher : selector.matchersByCost()) {
+            String value = matcher.findLabelValue(key);
+            work.spendExempt(
                     EntryWorkMeter.Kind.RULES, 0, LABEL_BYTES * key.labels().size() + value.length() / 4);
             if (!(matcher.operator().hasPattern() ? matchesPattern(matcher, value) : matcher.matches(value))) {
                 return false;
@@ -42,20 +42,20 @@ public final class MeteredSelectorMatcher implements SelectorMatcher {
     }
 
     private boolean matchesPattern(LabelMatcher matcher, String value) {
-        work.spendExcused(EntryWorkMeter.Kind.RULES, 1, 0);
-        Map<String, Boolean> results = known.computeIfAbsent(matcher, any -> new HashMap<>());
-        Boolean before = results.get(value);
-        if (before != null) {
-            return before;
+        work.spendExempt(EntryWorkMeter.Kind.RULES, 1, 0);
+        Map<String, Boolean> results = matchCache.computeIfAbsent(matcher, unused -> new HashMap<>());
+        Boolean cached = results.get(value);
+        if (cached != null) {
+            return cached;
         }
-        work.spendExcused(
+        work.spendExempt(
                 EntryWorkMeter.Kind.RULES,
-                PATTERN_STEPS + matcher.programSize() * (value.length() + 1L) / INSTRUCTIONS_PER_STEP,
+                PATTERN_UNITS + matcher.programSize() * (value.length() + 1L) / INSTRUCTIONS_PER_UNIT,
                 0);
         boolean matches = matcher.matches(value);
-        if (remembered < Selection.REMEMBERED_MAX) {
+        if (cacheSize < Selection.CACHE_SIZE_MAX) {
             results.put(value, matches);
-            remembered++;
+            cacheSize++;
         }
         return matches;
     }

@@ -13,41 +13,41 @@ import org.jspecify.annotations.Nullable;
 final class MixedLabelJobs {
     static final MixedLabelJobs NONE = new MixedLabelJobs(SortedTree.empty(CodePointOrder.INSTANCE));
 
-    private final SortedTree<String, Integer> differingNeighbours;
+    private final SortedTree<String, Integer> mismatchCounts;
 
-    private MixedLabelJobs(SortedTree<String, Integer> differingNeighbours) {
-        this.differingNeighbours = differingNeighbours;
+    private MixedLabelJobs(SortedTree<String, Integer> mismatchCounts) {
+        this.mismatchCounts = mismatchCounts;
     }
 
-    boolean has(String job) {
-        return differingNeighbours.get(job) != null;
+    boolean contains(String job) {
+        return mismatchCounts.get(job) != null;
     }
 
     /** Returns a copy that accounts for a newly added key. {@code others} holds all other groups. */
     MixedLabelJobs with(GroupingKey key, SortedTree<GroupingKey, ?> others) {
-        return changed(key.job(), addedBy(key, others));
+        return adjustMismatchCount(key.job(), countAddedMismatches(key, others));
     }
 
     /** Returns a copy that accounts for a removed key. {@code others} holds the remaining groups. */
     MixedLabelJobs without(GroupingKey key, SortedTree<GroupingKey, ?> others) {
-        return changed(key.job(), -addedBy(key, others));
+        return adjustMismatchCount(key.job(), -countAddedMismatches(key, others));
     }
 
-    private static int addedBy(GroupingKey key, SortedTree<GroupingKey, ?> others) {
+    private static int countAddedMismatches(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         GroupingKey before = others.lowerKey(key);
         GroupingKey after = others.ceilingKey(key);
-        return differences(before, key) + differences(key, after) - differences(before, after);
+        return countLabelNameMismatch(before, key) + countLabelNameMismatch(key, after) - countLabelNameMismatch(before, after);
     }
 
-    private static int differences(@Nullable GroupingKey a, @Nullable GroupingKey b) {
-        return a != null && b != null && !a.hasNamesOf(b) && a.job().equals(b.job()) ? 1 : 0;
+    private static int countLabelNameMismatch(@Nullable GroupingKey a, @Nullable GroupingKey b) {
+        return a != null && b != null && !a.hasSameLabelNames(b) && a.job().equals(b.job()) ? 1 : 0;
     }
 
-    private MixedLabelJobs changed(String job, int change) {
+    private MixedLabelJobs adjustMismatchCount(String job, int change) {
         if (change == 0) {
             return this;
         }
-        int count = Objects.requireNonNullElse(differingNeighbours.get(job), 0) + change;
-        return new MixedLabelJobs(count == 0 ? differingNeighbours.without(job) : differingNeighbours.with(job, count));
+        int count = Objects.requireNonNullElse(mismatchCounts.get(job), 0) + change;
+        return new MixedLabelJobs(count == 0 ? mismatchCounts.without(job) : mismatchCounts.with(job, count));
     }
 }

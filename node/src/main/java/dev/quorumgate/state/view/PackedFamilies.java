@@ -36,8 +36,8 @@ public final class PackedFamilies extends GroupFamilies {
     public static final int METRIC_BYTES_MAX = 16 << 10;
 
     // Header field offsets.
-    private static final int HELD_SINCE = 0;
-    private static final int PUSHED_AT = HELD_SINCE + Long.BYTES;
+    private static final int CREATED_SEQUENCE = 0;
+    private static final int PUSHED_AT = CREATED_SEQUENCE + Long.BYTES;
     private static final int METRIC_COUNT = PUSHED_AT + Long.BYTES;
     private static final int PREFIX_LENGTH = METRIC_COUNT + Character.BYTES;
     private static final int END = PREFIX_LENGTH + Character.BYTES;
@@ -48,7 +48,7 @@ public final class PackedFamilies extends GroupFamilies {
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
 
     /** A cache for sharing equal metadata arrays between groups. Affects only performance. */
-    private static final AtomicReferenceArray<WeakReference<FamilyMetadata[]>> recent =
+    private static final AtomicReferenceArray<WeakReference<FamilyMetadata[]>> metadataCache =
             new AtomicReferenceArray<>(1024);
 
     private final FamilyMetadata[] metadata;
@@ -85,19 +85,19 @@ public final class PackedFamilies extends GroupFamilies {
     @Override
     public List<String> names() {
         List<String> names = new ArrayList<>(size());
-        for (FamilyMetadata each : metadata) {
-            names.add(each.name());
+        for (FamilyMetadata familyMetadata : metadata) {
+            names.add(familyMetadata.name());
         }
         return names;
     }
 
     @Override
-    public List<GroupFamily> all() {
-        List<GroupFamily> all = new ArrayList<>(size());
+    public List<GroupFamily> toList() {
+        List<GroupFamily> families = new ArrayList<>(size());
         for (int i = 0; i < size(); i++) {
-            all.add(unpack(i));
+            families.add(unpack(i));
         }
-        return all;
+        return families;
     }
 
     @Override
@@ -112,20 +112,20 @@ public final class PackedFamilies extends GroupFamilies {
         int position = positionOf(name);
         return position < 0
                 ? null
-                : MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position));
+                : MetricFamily.ofCanonical(metadata[position], metricsAt(position), metricCountAt(position));
     }
 
     @Override
     public GroupFamilies with(List<GroupFamily> written, List<String> removed) {
-        List<GroupFamily> all = size() == 0 || hasNamesOf(written) ? written : merged(written, removed);
-        return canHold(all) ? pack(all) : FamilyTree.EMPTY.with(all, List.of());
+        List<GroupFamily> families = size() == 0 || hasSameNames(written) ? written : mergeFamilies(written, removed);
+        return canHold(families) ? pack(families) : FamilyTree.EMPTY.with(families, List.of());
     }
 
     @Override
     public long seriesCount() {
         long series = 0;
         for (int i = 0; i < size(); i++) {
-            series += countAt(i);
+            series += metricCountAt(i);
         }
         return series;
     }
@@ -134,7 +134,7 @@ public final class PackedFamilies extends GroupFamilies {
     public long metricBytes() {
         long prefixes = 0;
         for (int i = 0; i < size(); i++) {
-            prefixes += charAt(i * HEADER_BYTES + PREFIX_LENGTH);
+            prefixes += readUnsignedShort(i * HEADER_BYTES + PREFIX_LENGTH);
         }
         return packed.length - (long) size() * HEADER_BYTES + prefixes;
     }
@@ -154,7 +154,7 @@ public final class PackedFamilies extends GroupFamilies {
         return -1;
     }
 
-    private boolean hasNamesOf(List<GroupFamily> families) {
+    private boolean hasSameNames(List<GroupFamily> families) {
         boolean isSame = families.size() == size();
         for (int i = 0; isSame && i < size(); i++) {
             isSame = metadata[i].name().equals(families.get(i).name());
@@ -162,22 +162,22 @@ public final class PackedFamilies extends GroupFamilies {
         return isSame;
     }
 
-    private List<GroupFamily> merged(List<GroupFamily> written, List<String> removed) {
+    private List<GroupFamily> mergeFamilies(List<GroupFamily> written, List<String> removed) {
         NavigableMap<String, GroupFamily> byName = new TreeMap<>(CodePointOrder.INSTANCE);
-        all().forEach(family -> byName.put(family.name(), family));
+        toList().forEach(family -> byName.put(family.name(), family));
         removed.forEach(byName::remove);
         written.forEach(family -> byName.put(family.name(), family));
         return List.copyOf(byName.values());
     }
 
     private PackedFamilies pack(List<GroupFamily> families) {
-        FamilyMetadata[] described = new FamilyMetadata[families.size()];
+        FamilyMetadata[] newMetadata = new FamilyMetadata[families.size()];
         int[] prefixes = new int[families.size()];
         int length = families.size() * HEADER_BYTES;
         for (int i = 0; i < families.size(); i++) {
             byte[] metrics = families.get(i).metrics();
-            described[i] = families.get(i).metadata();
-            prefixes[i] = i == 0 ? 0 : commonPrefix(families.get(0).metrics(), metrics);
+            newMetadata[i] = families.get(i).metadata();
+            prefixes[i] = i == 0 ? 0 : commonPrefixLength(families.get(0).metrics(), metrics);
             length += metrics.length - prefixes[i];
         }
         ByteBuffer out = ByteBuffer.allocate(length).position(families.size() * HEADER_BYTES);
@@ -187,7 +187,7 @@ public final class PackedFamilies extends GroupFamilies {
             GroupFamily family = families.get(i);
             int header = i * HEADER_BYTES;
             out.put(family.metrics(), prefixes[i], family.metrics().length - prefixes[i])
-                    .putLong(header + HELD_SINCE, family.heldSince())
+                    .putLong(header + CREATED_SEQUENCE, family.createdSequence())
                     .putLong(header + PUSHED_AT, family.pushedAtNanos())
                     .putChar(header + METRIC_COUNT, (char) family.metricCount())
                     .putChar(header + PREFIX_LENGTH, (char) prefixes[i])
@@ -199,25 +199,25 @@ public final class PackedFamilies extends GroupFamilies {
             }
         }
         return new PackedFamilies(
-                Arrays.equals(described, metadata) ? metadata : shared(described), out.array(), renewed, hash);
+                Arrays.equals(newMetadata, metadata) ? metadata : internMetadata(newMetadata), out.array(), renewed, hash);
     }
 
     /**
      * Returns a cached equal array if available, so that groups share one instance. Sharing saves a scrape one CPU
      * cache miss per family.
      */
-    private static FamilyMetadata[] shared(FamilyMetadata[] described) {
-        int slot = Math.floorMod(Arrays.hashCode(described), recent.length());
-        WeakReference<FamilyMetadata[]> reference = recent.get(slot);
-        FamilyMetadata[] known = reference == null ? null : reference.get();
-        if (known != null && Arrays.equals(known, described)) {
-            return known;
+    private static FamilyMetadata[] internMetadata(FamilyMetadata[] newMetadata) {
+        int slot = Math.floorMod(Arrays.hashCode(newMetadata), metadataCache.length());
+        WeakReference<FamilyMetadata[]> reference = metadataCache.get(slot);
+        FamilyMetadata[] cached = reference == null ? null : reference.get();
+        if (cached != null && Arrays.equals(cached, newMetadata)) {
+            return cached;
         }
-        recent.set(slot, new WeakReference<>(described));
-        return described;
+        metadataCache.set(slot, new WeakReference<>(newMetadata));
+        return newMetadata;
     }
 
-    private static int commonPrefix(byte[] first, byte[] other) {
+    private static int commonPrefixLength(byte[] first, byte[] other) {
         int mismatch = Arrays.mismatch(first, other);
         return mismatch < 0 ? other.length : mismatch;
     }
@@ -225,28 +225,28 @@ public final class PackedFamilies extends GroupFamilies {
     private GroupFamily unpack(int position) {
         int header = position * HEADER_BYTES;
         return new GroupFamily(
-                MetricFamily.ofCanonical(metadata[position], metricsAt(position), countAt(position)),
-                (long) LONGS.get(packed, header + HELD_SINCE),
+                MetricFamily.ofCanonical(metadata[position], metricsAt(position), metricCountAt(position)),
+                (long) LONGS.get(packed, header + CREATED_SEQUENCE),
                 (long) LONGS.get(packed, header + PUSHED_AT),
                 renewedNanos == null ? 0 : renewedNanos[position]);
     }
 
     private byte[] metricsAt(int position) {
         int header = position * HEADER_BYTES;
-        int first = size() * HEADER_BYTES;
-        int start = position == 0 ? first : charAt(header - HEADER_BYTES + END);
-        int prefix = charAt(header + PREFIX_LENGTH);
-        byte[] metrics = new byte[prefix + charAt(header + END) - start];
-        System.arraycopy(packed, first, metrics, 0, prefix);
+        int metricsOffset = size() * HEADER_BYTES;
+        int start = position == 0 ? metricsOffset : readUnsignedShort(header - HEADER_BYTES + END);
+        int prefix = readUnsignedShort(header + PREFIX_LENGTH);
+        byte[] metrics = new byte[prefix + readUnsignedShort(header + END) - start];
+        System.arraycopy(packed, metricsOffset, metrics, 0, prefix);
         System.arraycopy(packed, start, metrics, prefix, metrics.length - prefix);
         return metrics;
     }
 
-    private int countAt(int position) {
-        return charAt(position * HEADER_BYTES + METRIC_COUNT);
+    private int metricCountAt(int position) {
+        return readUnsignedShort(position * HEADER_BYTES + METRIC_COUNT);
     }
 
-    private int charAt(int offset) {
+    private int readUnsignedShort(int offset) {
         return (char) CHARS.get(packed, offset);
     }
 }

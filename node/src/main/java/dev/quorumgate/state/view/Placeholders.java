@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class Placeholders {
     private Placeholders() {}
 
-    public static Group refused(RefusedGroups.Entry entry) {
+    public static Group forRefusedGroup(RefusedGroups.Entry entry) {
         return Group.empty(entry.key(), 0).toBuilder()
                 .runs(RunHistory.NONE.with(entry.refusal()))
                 .build();
@@ -24,15 +24,15 @@ public final class Placeholders {
      * Returns a placeholder for a group that a schedule expects but that is not stored. {@code lastRunNanos} is 0 if
      * the group has never run.
      */
-    public static Group awaited(GroupingKey key, long lastRunNanos) {
-        return Group.empty(key, 0).toBuilder().pushed(0, lastRunNanos).build();
+    public static Group forExpectedGroup(GroupingKey key, long lastRunNanos) {
+        return Group.empty(key, 0).toBuilder().recordPush(0, lastRunNanos).build();
     }
 
     /** Builds a push history from ascending times in Unix seconds, or returns empty if the list is empty. */
-    public static Optional<PushHistory> history(List<Long> times) {
+    public static Optional<PushHistory> buildPushHistory(List<Long> times) {
         PushHistory history = null;
         for (long time : times) {
-            history = history == null ? PushHistory.of(time) : history.with(time, true, PushHistory.Depth.FULL);
+            history = history == null ? PushHistory.of(time) : history.with(time, true, PushHistory.Retention.FULL);
         }
         return Optional.ofNullable(history);
     }

@@ -10,40 +10,40 @@ import java.util.Optional;
  *
  * <p>The result is only a hint. It is excluded from the state hash, because an earlier version does not store it.
  *
- * @param last the host of the latest push, or empty before the first push
- * @param before the previous different host, or empty if there is none
+ * @param lastHost the host of the latest push, or empty before the first push
+ * @param previousHost the previous different host, or empty if there is none
  */
-public record RecentPushers(String last, String before, int returns) {
+public record RecentPushers(String lastHost, String previousHost, int score) {
     public static final RecentPushers NONE = new RecentPushers("", "", 0);
 
-    private static final int RETURN = 2;
-    private static final int SUSPICIOUS = 3;
-    private static final int MAX = 4;
+    private static final int ALTERNATION_SCORE = 2;
+    private static final int SCORE_THRESHOLD = 3;
+    private static final int SCORE_MAX = 4;
     private static final int HOST_LENGTH_MAX = 100;
 
     /** Returns the state after a push from the given address, or this instance if nothing changes. */
     public RecentPushers with(String source) {
-        String host = host(source);
-        if (host.isEmpty() || (host.equals(last) && returns == 0)) {
+        String host = extractHost(source);
+        if (host.isEmpty() || (host.equals(lastHost) && score == 0)) {
             return this;
         }
-        if (host.equals(last)) {
-            return new RecentPushers(last, before, returns - 1);
+        if (host.equals(lastHost)) {
+            return new RecentPushers(lastHost, previousHost, score - 1);
         }
-        return host.equals(before)
-                ? new RecentPushers(before, last, Math.min(MAX, returns + RETURN))
-                : new RecentPushers(host, last, 0);
+        return host.equals(previousHost)
+                ? new RecentPushers(previousHost, lastHost, Math.min(SCORE_MAX, score + ALTERNATION_SCORE))
+                : new RecentPushers(host, lastHost, 0);
     }
 
     /** Returns the previous host, if it and the latest host have repeatedly overwritten each other. */
-    public Optional<String> otherHost() {
-        return returns >= SUSPICIOUS ? Optional.of(before) : Optional.empty();
+    public Optional<String> competingHost() {
+        return score >= SCORE_THRESHOLD ? Optional.of(previousHost) : Optional.empty();
     }
 
     /** Returns the address without its port, because one host uses many ports. */
-    private static String host(String source) {
+    private static String extractHost(String source) {
         int port = source.lastIndexOf(':');
         String host = port < 0 ? source : source.substring(0, port);
-        return Utf16.cut(host, HOST_LENGTH_MAX);
+        return Utf16.truncate(host, HOST_LENGTH_MAX);
     }
 }

@@ -11,11 +11,11 @@ public record Refusal(Outcome.Cause cause, String reason) {
      *
      * @param position the index of the refused push within its command, or 0 for other commands
      */
-    public Outcome.Rejected ofPushAt(int position) {
+    public Outcome.Rejected toOutcome(int position) {
         return new Outcome.Rejected(cause, reason, position);
     }
 
-    public static Refusal because(NotAddableException e) {
+    public static Refusal from(NotAddableException e) {
         return new Refusal(
                 e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
     }
@@ -24,16 +24,16 @@ public record Refusal(Outcome.Cause cause, String reason) {
      * Returns the refusal for an exceeded work limit. Rethrows the exception if the command had a reduced limit, so
      * that the whole command is deferred instead.
      */
-    public static Refusal because(EntryWorkMeter.ExceededException exceeded, EntryWorkMeter work) {
-        if (work.isLight()) {
+    public static Refusal from(EntryWorkMeter.LimitExceededException exceeded, EntryWorkMeter work) {
+        if (work.hasReducedLimit()) {
             throw exceeded;
         }
         return new Refusal(
                 Outcome.Cause.TOO_LARGE,
-                "the request needs so much work that it would delay all other pushes: " + causeOf(exceeded.kind()));
+                "the request needs so much work that it would delay all other pushes: " + describeCause(exceeded.kind()));
     }
 
-    private static String causeOf(EntryWorkMeter.Kind kind) {
+    private static String describeCause(EntryWorkMeter.Kind kind) {
         return switch (kind) {
             case GROUPS ->
                 "the groups that it writes or replaces have too many metric names; send fewer groups at a time";

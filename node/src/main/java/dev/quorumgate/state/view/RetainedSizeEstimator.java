@@ -11,7 +11,7 @@ public final class RetainedSizeEstimator {
     /** The estimated object overhead of a series in a tree. */
     private static final int SERIES_BYTES = 60;
 
-    private long sum;
+    private long totalBytes;
 
     private RetainedSizeEstimator() {}
 
@@ -19,20 +19,20 @@ public final class RetainedSizeEstimator {
      * Returns the size of the groups and families replaced or deleted between two views, excluding data that the trash
      * retains. Takes time proportional to the number of changes.
      */
-    public static long between(StateView old, StateView newer) {
-        RetainedSizeEstimator replaced = new RetainedSizeEstimator();
+    public static long estimateBytes(StateView old, StateView newer) {
+        RetainedSizeEstimator estimator = new RetainedSizeEstimator();
         newer.byKey().visitDifferences(old.byKey(), (key, before, after) -> {
             DeletedGroup deleted =
                     after == null ? newer.history().trash().byKey().get(key) : null;
-            replaced.add(before, deleted == null ? after : deleted.group());
+            estimator.addGroup(before, deleted == null ? after : deleted.group());
         });
-        return replaced.sum;
+        return estimator.totalBytes;
     }
 
-    private void add(@Nullable Group old, @Nullable Group newer) {
+    private void addGroup(@Nullable Group old, @Nullable Group newer) {
         if (old != null) {
-            sum += GROUP_BYTES;
-            (newer == null ? GroupFamilies.none() : newer.families())
+            totalBytes += GROUP_BYTES;
+            (newer == null ? GroupFamilies.empty() : newer.families())
                     .visitDifferences(old.families(), (name, before, after) -> addFamily(before, after));
         }
     }
@@ -41,11 +41,11 @@ public final class RetainedSizeEstimator {
         SeriesTree before = old == null ? null : old.tree();
         SeriesTree after = newer == null ? null : newer.tree();
         if (before != null && after != null) {
-            after.byLabels().visitDifferences(before.byLabels(), (labels, value, now) -> {
-                sum += value == null ? 0 : SERIES_BYTES + value.fields().length + (now == null ? labels.length : 0);
+            after.byLabels().visitDifferences(before.byLabels(), (labels, value, newValue) -> {
+                totalBytes += value == null ? 0 : SERIES_BYTES + value.fields().length + (newValue == null ? labels.length : 0);
             });
         } else if (old != null) {
-            sum += old.byteCount() + (before == null ? 0 : (long) SERIES_BYTES * before.size());
+            totalBytes += old.byteCount() + (before == null ? 0 : (long) SERIES_BYTES * before.size());
         }
     }
 }

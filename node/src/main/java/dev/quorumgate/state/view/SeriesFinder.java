@@ -10,41 +10,41 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class SeriesFinder {
-    private static final int[] NO_LANDMARKS = {};
+    private static final int[] NO_INDEX = {};
 
     /** The size up to which a family has no sparse index, and is scanned from the start. */
-    private static final int UNMARKED_BYTES_MAX = PackedFamilies.METRIC_BYTES_MAX;
+    private static final int UNINDEXED_BYTES_MAX = PackedFamilies.METRIC_BYTES_MAX;
 
-    private static final int SERIES_PER_LANDMARK = 16;
+    private static final int SERIES_PER_INDEX_ENTRY = 16;
 
     private final @Nullable SeriesTree tree;
-    private final int[] landmarks;
+    private final int[] sparseIndex;
     private final MetricCursor current;
     private final MetricCursor probe;
     private boolean hasCurrent;
 
     /** The position of the first sparse index entry after the current series. */
-    private int nextLandmark;
+    private int nextIndexEntry;
 
     private long work;
 
     public SeriesFinder(GroupFamily family) {
         this.tree = family.tree();
-        this.landmarks = family.landmarks();
+        this.sparseIndex = family.sparseIndex();
         this.current = new MetricCursor(family.metrics());
         this.probe = new MetricCursor(family.metrics());
         this.hasCurrent = current.nextMetric();
     }
 
     /** Builds a sparse index of the byte offsets of evenly spaced series. The index is empty for a small family. */
-    static int[] landmarksOf(byte[] metrics) {
-        if (metrics.length <= UNMARKED_BYTES_MAX) {
-            return NO_LANDMARKS;
+    static int[] buildSparseIndex(byte[] metrics) {
+        if (metrics.length <= UNINDEXED_BYTES_MAX) {
+            return NO_INDEX;
         }
         IntStream.Builder offsets = IntStream.builder();
         int count = 0;
         for (MetricCursor metric = new MetricCursor(metrics); metric.nextMetric(); count++) {
-            if (count > 0 && count % SERIES_PER_LANDMARK == 0) {
+            if (count > 0 && count % SERIES_PER_INDEX_ENTRY == 0) {
                 offsets.add(metric.metricStart());
             }
         }
@@ -55,20 +55,20 @@ public final class SeriesFinder {
      * Returns whether the family contains a series with the labels of {@code wanted}. Calls must be in ascending label
      * order.
      */
-    public boolean has(MetricCursor wanted) {
+    public boolean contains(MetricCursor wanted) {
         if (tree != null) {
-            work += EntryWorkMeter.STEP_BYTES * SeriesTree.stepsToSearch(1, wanted.valueStart() - wanted.labelsStart());
-            return tree.has(wanted);
+            work += EntryWorkMeter.BYTES_PER_UNIT * SeriesTree.workToSearch(1, wanted.valueStart() - wanted.labelsStart());
+            return tree.contains(wanted);
         }
         skipTowards(wanted);
         while (hasCurrent) {
-            int order = compare(current, wanted);
+            int order = compareLabels(current, wanted);
             if (order >= 0) {
                 return order == 0;
             }
             hasCurrent = current.nextMetric();
-            if (nextLandmark < landmarks.length && current.metricStart() == landmarks[nextLandmark]) {
-                nextLandmark++;
+            if (nextIndexEntry < sparseIndex.length && current.metricStart() == sparseIndex[nextIndexEntry]) {
+                nextIndexEntry++;
             }
         }
         return false;
@@ -80,7 +80,7 @@ public final class SeriesFinder {
     }
 
     /** Returns the work done since the previous call, in bytes to charge to the {@link EntryWorkMeter}. */
-    public long takeWork() {
+    public long getAndResetWork() {
         long taken = work;
         work = 0;
         return taken;
@@ -88,30 +88,30 @@ public final class SeriesFinder {
 
     /** Advances to the last indexed series that does not sort after {@code wanted}. */
     private void skipTowards(MetricCursor wanted) {
-        if (nextLandmark == landmarks.length || isAfter(nextLandmark, wanted)) {
+        if (nextIndexEntry == sparseIndex.length || isIndexEntryAfter(nextIndexEntry, wanted)) {
             return;
         }
-        int low = nextLandmark;
-        int high = landmarks.length - 1;
+        int low = nextIndexEntry;
+        int high = sparseIndex.length - 1;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (isAfter(middle, wanted)) {
+            if (isIndexEntryAfter(middle, wanted)) {
                 high = middle - 1;
             } else {
                 low = middle;
             }
         }
-        current.moveTo(landmarks[low]);
-        nextLandmark = low + 1;
+        current.moveTo(sparseIndex[low]);
+        nextIndexEntry = low + 1;
     }
 
-    private boolean isAfter(int landmark, MetricCursor wanted) {
-        probe.moveTo(landmarks[landmark]);
-        return compare(probe, wanted) > 0;
+    private boolean isIndexEntryAfter(int indexEntry, MetricCursor wanted) {
+        probe.moveTo(sparseIndex[indexEntry]);
+        return compareLabels(probe, wanted) > 0;
     }
 
-    private int compare(MetricCursor own, MetricCursor wanted) {
-        work += EntryWorkMeter.STEP_BYTES / 2 + own.valueStart() - own.labelsStart();
-        return own.compareLabels(wanted);
+    private int compareLabels(MetricCursor stored, MetricCursor wanted) {
+        work += EntryWorkMeter.BYTES_PER_UNIT / 2 + stored.valueStart() - stored.labelsStart();
+        return stored.compareLabels(wanted);
     }
 }

@@ -29,7 +29,7 @@ public final class StateView {
             LabelNameSets.EMPTY,
             History.EMPTY,
             ActiveRules.NONE,
-            Backlog.NOT_KEPT,
+            Backlog.DISABLED,
             0);
 
     /**
@@ -95,12 +95,12 @@ public final class StateView {
 
     /** Returns the series count shown to users, which excludes each group's two timestamp series. */
     public long pushedSeriesCount() {
-        return pushedSeries(seriesCount, byKey.size());
+        return pushedSeriesCount(seriesCount, byKey.size());
     }
 
     /** Subtracts each group's two timestamp series from a total series count. */
-    public static long pushedSeries(long series, long groups) {
-        return series - TimeFamilies.EACH * groups;
+    public static long pushedSeriesCount(long series, long groups) {
+        return series - TimeFamilies.SERIES_PER_GROUP * groups;
     }
 
     /** Returns all groups, in the order of their keys. */
@@ -139,11 +139,11 @@ public final class StateView {
      * Returns the highest {@link LogFormat} of the applied entries. Older formats are not recorded, and are inferred
      * from the content.
      */
-    public int format() {
+    public int logFormat() {
         if (storedFormat != 0) {
             return storedFormat;
         }
-        if (backlog.isKept()) {
+        if (backlog.isEnabled()) {
             return LogFormat.BOUNDED_WORK;
         }
         if (rules.version() > 0) {
@@ -168,17 +168,17 @@ public final class StateView {
      * Returns a view of only the groups for which the client has the permission. Commands must not be applied to the
      * result.
      */
-    public StateView permitted(Permissions client, Permission permission) {
-        return client.mayAll(permission) ? this : FilteredView.of(this, key -> client.may(permission, key));
+    public StateView filterByPermission(Permissions client, Permission permission) {
+        return client.isAllowedForAll(permission) ? this : FilteredView.of(this, key -> client.isAllowed(permission, key));
     }
 
     /**
-     * Returns whether {@link #permitted} has removed groups from this view. If so, {@link #byName} contains keys that
+     * Returns whether {@link #filterByPermission} has removed groups from this view. If so, {@link #byName} contains keys that
      * {@link #byKey} lacks.
      */
-    public boolean isPartial() {
-        FamilyIndexEntry ofEachGroup = byName.get(TimeFamilies.PUSH_TIME.name());
-        return ofEachGroup != null && ofEachGroup.holders().get(0).byKey().size() > byKey.size();
+    public boolean isFiltered() {
+        FamilyIndexEntry pushTimeEntry = byName.get(TimeFamilies.PUSH_TIME.name());
+        return pushTimeEntry != null && pushTimeEntry.groupsByType().get(0).byKey().size() > byKey.size();
     }
 
     /** Returns whether the job has a group. */
@@ -206,22 +206,22 @@ public final class StateView {
     }
 
     public static boolean isWithheld(SortedTree<String, FamilyIndexEntry> byName, GroupingKey key, String name) {
-        FamilyIndexEntry named = byName.get(name);
-        return named != null && named.earlierDuplicates(key) > 0;
+        FamilyIndexEntry indexEntry = byName.get(name);
+        return indexEntry != null && indexEntry.earlierDuplicateCount(key) > 0;
     }
 
     /**
      * Returns a hash of everything that is stored for one group, or 0 if there is none. Nodes with the same data return the same
      * hash.
      */
-    public long digest(GroupingKey key) {
+    public long groupDigest(GroupingKey key) {
         Group group = byKey.get(key);
         if (group == null) {
             return 0;
         }
         long digest = group.hash();
-        for (GroupFamily held : group.families().all()) {
-            digest = Hash64.mix(digest, held.hash(key));
+        for (GroupFamily family : group.families().toList()) {
+            digest = Hash64.mix(digest, family.hash(key));
         }
         return digest;
     }
@@ -230,7 +230,7 @@ public final class StateView {
      * Returns the placeholder view to use while a node loads new state. It has no groups or applied entries, but keeps
      * the access rules.
      */
-    public StateView unloaded() {
+    public StateView toLoadingPlaceholder() {
         return new StateView(
                 EMPTY.position,
                 0,
@@ -249,7 +249,7 @@ public final class StateView {
     }
 
     /** Returns the same state at a later index, for Raft-internal log entries. */
-    public StateView at(long appliedIndex) {
+    public StateView withAppliedIndex(long appliedIndex) {
         return new StateView(
                 new Position(appliedIndex, position.sequence, position.timeNanos, position.stateHash),
                 seriesCount,

@@ -61,12 +61,12 @@ public final class Trash {
     }
 
     /** Returns the estimated size of the groups of one deletion. */
-    public long bytesOf(long deletion) {
+    public long bytesOfDeletion(long deletion) {
         return Objects.requireNonNullElse(bytesByDeletion.get(deletion), 0L);
     }
 
     /** Returns the estimated size of all deletions that started after the given deletion. */
-    public long bytesAfter(long deletion) {
+    public long bytesOfLaterDeletions(long deletion) {
         long[] sum = {0};
         bytesByDeletion.visitFrom(deletion + 1, (later, size) -> {
             sum[0] += size;
@@ -79,7 +79,7 @@ public final class Trash {
         return hash;
     }
 
-    public @Nullable DeletedGroup oldest() {
+    public @Nullable DeletedGroup oldestEntry() {
         return oldestFirst.firstKey();
     }
 
@@ -99,43 +99,43 @@ public final class Trash {
     public Trash with(DeletedGroup group) {
         DeletedGroup old = byKey.get(group.key());
         Trash rest = old == null ? this : without(old);
-        return rest.adding(group, rest.byKey.with(group.key(), group), series);
+        return rest.withEntry(group, rest.byKey.with(group.key(), group), series);
     }
 
     /** Returns a copy with the deleted series added, replacing any series from the same deletion. */
-    public Trash withSeries(DeletedGroup part) {
-        DeletedGroup old = series.get(part.deletion());
+    public Trash withSeries(DeletedGroup deletedSeries) {
+        DeletedGroup old = series.get(deletedSeries.deletion());
         Trash rest = old == null ? this : without(old);
-        return rest.adding(part, byKey, rest.series.with(part.deletion(), part));
+        return rest.withEntry(deletedSeries, byKey, rest.series.with(deletedSeries.deletion(), deletedSeries));
     }
 
-    private Trash adding(
-            DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> parts) {
-        long more = added.bytes();
+    private Trash withEntry(
+            DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> seriesByDeletion) {
+        long addedBytes = added.bytes();
         return new Trash(
                 groups,
-                parts,
+                seriesByDeletion,
                 oldestFirst.with(added, true),
-                resized(added.deletion(), more),
-                bytes + more,
+                adjustDeletionSize(added.deletion(), addedBytes),
+                bytes + addedBytes,
                 hash + added.hash());
     }
 
     /** Returns a copy without the given deleted group or series, which must be in the trash. */
     public Trash without(DeletedGroup old) {
-        boolean isPart = series.get(old.deletion()) != null;
-        long less = old.bytes();
+        boolean isSeriesDeletion = series.get(old.deletion()) != null;
+        long removedBytes = old.bytes();
         return new Trash(
-                isPart ? byKey : byKey.without(old.key()),
-                isPart ? series.without(old.deletion()) : series,
+                isSeriesDeletion ? byKey : byKey.without(old.key()),
+                isSeriesDeletion ? series.without(old.deletion()) : series,
                 oldestFirst.without(old),
-                resized(old.deletion(), -less),
-                bytes - less,
+                adjustDeletionSize(old.deletion(), -removedBytes),
+                bytes - removedBytes,
                 hash - old.hash());
     }
 
-    private SortedTree<Long, Long> resized(long deletion, long change) {
-        long size = bytesOf(deletion) + change;
+    private SortedTree<Long, Long> adjustDeletionSize(long deletion, long change) {
+        long size = bytesOfDeletion(deletion) + change;
         return size == 0 ? bytesByDeletion.without(deletion) : bytesByDeletion.with(deletion, size);
     }
 }

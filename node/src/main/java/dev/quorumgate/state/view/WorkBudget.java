@@ -6,14 +6,14 @@ package dev.quorumgate.state.view;
  */
 public final class WorkBudget {
     /** The number of bytes hashed or compared per work unit. */
-    private static final int BYTES_PER_STEP = 64;
+    private static final int BYTES_PER_UNIT = 64;
 
-    private final long allowed;
-    private long spent;
+    private final long limit;
+    private long unitsSpent;
 
     /** Creates a budget with the given limit, in work units. */
-    public WorkBudget(long allowed) {
-        this.allowed = allowed;
+    public WorkBudget(long limit) {
+        this.limit = limit;
     }
 
     public static WorkBudget unlimited() {
@@ -23,16 +23,16 @@ public final class WorkBudget {
     /**
      * Charges the given work units, plus the cost of processing {@code bytes}. Returns false if the limit is exceeded.
      */
-    public boolean spend(long steps, long bytes) {
-        spent += steps + bytes / BYTES_PER_STEP;
+    public boolean spend(long units, long bytes) {
+        unitsSpent += units + bytes / BYTES_PER_UNIT;
         return !isExceeded();
     }
 
     public boolean isExceeded() {
-        return spent > allowed;
+        return unitsSpent > limit;
     }
 
-    public long spent() {
-        return spent;
+    public long unitsSpent() {
+        return unitsSpent;
     }
 }

@@ -32,20 +32,20 @@ import java.util.regex.Pattern;
  * cluster that is recreated from the same member list can have the same ID. Not thread-safe.
  */
 public final class BackupDirectory {
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path directory;
     private final String owner;
-    private final Pattern names;
+    private final Pattern fileNamePattern;
 
     /**
      * A completed backup file.
      *
-     * @param number a serial number that orders the backups independently of the clock
+     * @param serialNumber a serial number that orders the backups independently of the clock
      * @param isEmpty true if the backup contains no groups
      */
-    public record Entry(Path file, Instant taken, long number, boolean isEmpty) {}
+    public record Entry(Path file, Instant takenAt, long serialNumber, boolean isEmpty) {}
 
     /**
      * Creates a handle for the backups that one data directory owns.
@@ -56,30 +56,30 @@ public final class BackupDirectory {
         this.directory = directory;
         this.owner = node + "-"
                 + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
-        this.names = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
+        this.fileNamePattern = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }
 
     /** Returns the backups that this node's data directory owns, newest first. */
     public List<Entry> list() throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            files.forEach(file -> entryOf(file).ifPresent(entries::add));
+            files.forEach(file -> parseEntry(file).ifPresent(entries::add));
         } catch (DirectoryIteratorException e) {
             throw new IOException("cannot list '" + directory + "': " + e.getMessage(), e);
         }
-        entries.sort(Comparator.comparingLong(Entry::number).reversed());
+        entries.sort(Comparator.comparingLong(Entry::serialNumber).reversed());
         return entries;
     }
 
-    private Optional<Entry> entryOf(Path file) {
-        Matcher name = names.matcher(String.valueOf(file.getFileName()));
+    private Optional<Entry> parseEntry(Path file) {
+        Matcher matcher = fileNamePattern.matcher(String.valueOf(file.getFileName()));
         try {
-            return name.matches()
+            return matcher.matches()
                     ? Optional.of(new Entry(
                             file,
-                            TIME.parse(name.group(1), Instant::from),
-                            Long.parseLong(name.group(2)),
-                            name.group(3) != null))
+                            TIMESTAMP_FORMAT.parse(matcher.group(1), Instant::from),
+                            Long.parseLong(matcher.group(2)),
+                            matcher.group(3) != null))
                     : Optional.empty();
         } catch (DateTimeException e) {
             return Optional.empty(); // not a name that a node generated
@@ -90,7 +90,7 @@ public final class BackupDirectory {
      * Returns the path of the temporary file for a backup in progress. The name is constant, so crashes leave at most
      * one file behind.
      */
-    public Path partial() {
+    public Path partialFile() {
         return directory.resolve("." + owner + ".part");
     }
 
@@ -98,20 +98,20 @@ public final class BackupDirectory {
      * Creates and opens the temporary backup file. Only the file's owner can read it, because job output can contain
      * secrets.
      */
-    public FileChannel begin() throws IOException {
-        Files.deleteIfExists(partial());
+    public FileChannel createPartialFile() throws IOException {
+        Files.deleteIfExists(partialFile());
         return FileChannel.open(
-                partial(),
+                partialFile(),
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
     /** Atomically renames the temporary backup file to its final name, and returns the new path. */
-    public Path publish(Instant taken, boolean isEmpty) throws IOException {
-        long number = list().stream().mapToLong(Entry::number).max().orElse(0) + 1;
+    public Path publish(Instant takenAt, boolean isEmpty) throws IOException {
+        long serialNumber = list().stream().mapToLong(Entry::serialNumber).max().orElse(0) + 1;
         Path file =
-                directory.resolve(TIME.format(taken) + "-" + owner + "-" + number + (isEmpty ? "-empty" : "") + ".qgb");
-        Files.move(partial(), file, StandardCopyOption.ATOMIC_MOVE);
+                directory.resolve(TIMESTAMP_FORMAT.format(takenAt) + "-" + owner + "-" + serialNumber + (isEmpty ? "-empty" : "") + ".qgb");
+        Files.move(partialFile(), file, StandardCopyOption.ATOMIC_MOVE);
         DurableFile.sync(directory);
         return file;
     }
@@ -122,9 +122,9 @@ public final class BackupDirectory {
      */
     public void prune(int keep) throws IOException {
         List<Entry> entries = list();
-        int withGroups = 0;
+        int nonEmptyCount = 0;
         for (int i = 0; i < entries.size(); i++) {
-            if (entries.get(i).isEmpty() ? i > 0 : ++withGroups > keep) {
+            if (entries.get(i).isEmpty() ? i > 0 : ++nonEmptyCount > keep) {
                 Files.deleteIfExists(entries.get(i).file());
             }
         }

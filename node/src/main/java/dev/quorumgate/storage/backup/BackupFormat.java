@@ -17,15 +17,15 @@ final class BackupFormat {
     static final int FRAME_BYTES_MAX = 1 << 30;
 
     /** The size of a frame header, which consists of the length and the checksum. */
-    static final int FRAME_HEAD_BYTES = 2 * Integer.BYTES;
+    static final int FRAME_HEADER_BYTES = 2 * Integer.BYTES;
 
     private BackupFormat() {}
 
-    static byte[] magic() {
+    static byte[] magicBytes() {
         return "QGBACKUP".getBytes(StandardCharsets.US_ASCII);
     }
 
-    static int checksum(byte[] message) {
+    static int computeChecksum(byte[] message) {
         CRC32C crc = new CRC32C();
         crc.update(message);
         return (int) crc.getValue();

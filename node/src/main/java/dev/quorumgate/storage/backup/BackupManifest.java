@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * @param position the Raft log position that the backup reflects
  * @param groups the number of groups
  * @param series the number of series
- * @param taken when the backup was taken, by the source node's clock
+ * @param takenAt when the backup was taken, by the source node's clock
  * @param version the Quorumgate version that wrote the backup
  * @param storeFormat the store format version of the records
  * @param members the cluster members, each as {@code name=host:raft-port:admin-port}
@@ -24,7 +24,7 @@ public record BackupManifest(
         Position position,
         long groups,
         long series,
-        Instant taken,
+        Instant takenAt,
         String version,
         int storeFormat,
         List<String> members) {
@@ -43,14 +43,14 @@ public record BackupManifest(
      */
     public record Position(long term, long index, long sequence, long timeNanos, long stateHash) {}
 
-    public BackupManifest rewound(long timeNanos, long stateHash, Instant takenAt) {
+    public BackupManifest withRewoundTime(long timeNanos, long stateHash, Instant newTakenAt) {
         return new BackupManifest(
                 clusterId,
                 node,
                 new Position(position.term, position.index, position.sequence, timeNanos, stateHash),
                 groups,
                 series,
-                takenAt,
+                newTakenAt,
                 version,
                 storeFormat,
                 members);
@@ -68,14 +68,14 @@ public record BackupManifest(
                 .setStateHash(position.stateHash())
                 .setGroups(groups)
                 .setSeries(series)
-                .setTakenNanos(TimeUnit.SECONDS.toNanos(taken.getEpochSecond()) + taken.getNano())
+                .setTakenNanos(TimeUnit.SECONDS.toNanos(takenAt.getEpochSecond()) + takenAt.getNano())
                 .setVersion(version)
                 .setStoreFormatVersion(storeFormat)
                 .addAllMembers(members)
                 .build();
     }
 
-    static BackupManifest of(Header header) {
+    static BackupManifest fromHeader(Header header) {
         return new BackupManifest(
                 header.getClusterId(),
                 header.getNode(),

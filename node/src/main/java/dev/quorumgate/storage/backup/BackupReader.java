@@ -22,9 +22,9 @@ import java.util.Optional;
 public final class BackupReader implements Closeable {
     private final FrameReader frames;
     private final BackupManifest manifest;
-    private List<Records.Record> run = List.of();
-    private int next;
-    private long records;
+    private List<Records.Record> frameRecords = List.of();
+    private int nextIndex;
+    private long recordCount;
     private Optional<String> sha256 = Optional.empty();
 
     private BackupReader(FrameReader frames, BackupManifest manifest) {
@@ -35,23 +35,23 @@ public final class BackupReader implements Closeable {
     /**
      * Opens a backup and reads its header. Closing the reader closes {@code in}.
      *
-     * @throws DamagedBackupException if the file is not a backup, or has a newer format
+     * @throws CorruptBackupException if the file is not a backup, or has a newer format
      */
     public static BackupReader open(InputStream in) throws IOException {
         FrameReader frames = new FrameReader(new BufferedInputStream(in, BackupFormat.FRAME_BYTES));
         try {
             frames.readMagic();
-            Frame first = frames.next();
-            if (!first.hasHeader()) {
-                throw frames.damaged("is not the header");
+            Frame firstFrame = frames.readFrame();
+            if (!firstFrame.hasHeader()) {
+                throw frames.corruptFrameError("is not the header");
             }
-            Header header = first.getHeader();
+            Header header = firstFrame.getHeader();
             if (header.getFormatVersion() > BackupFormat.VERSION) {
-                throw new DamagedBackupException("the backup has format " + header.getFormatVersion()
+                throw new CorruptBackupException("the backup has format " + header.getFormatVersion()
                         + ", this program reads up to " + BackupFormat.VERSION + "; use the version that wrote it, "
                         + header.getVersion() + ", or a later one");
             }
-            return new BackupReader(frames, BackupManifest.of(header));
+            return new BackupReader(frames, BackupManifest.fromHeader(header));
         } catch (IOException | RuntimeException e) {
             frames.close();
             throw e;
@@ -61,7 +61,7 @@ public final class BackupReader implements Closeable {
     /** Returns whether the file starts with the backup file signature. */
     public static boolean isBackup(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return Arrays.equals(in.readNBytes(BackupFormat.magic().length), BackupFormat.magic());
+            return Arrays.equals(in.readNBytes(BackupFormat.magicBytes().length), BackupFormat.magicBytes());
         }
     }
 
@@ -73,28 +73,28 @@ public final class BackupReader implements Closeable {
      * Advances to the next record.
      *
      * @return false at the end of the file, after the whole file has been verified
-     * @throws DamagedBackupException if the file is corrupt
+     * @throws CorruptBackupException if the file is corrupt
      */
     public boolean next() throws IOException {
-        next++;
-        while (next > run.size()) {
+        nextIndex++;
+        while (nextIndex > frameRecords.size()) {
             if (sha256.isPresent()) {
                 return false;
             }
             readFrame();
         }
-        records++;
+        recordCount++;
         return true;
     }
 
     /** Returns the key of the current record. */
     public byte[] key() {
-        return run.get(next - 1).getKey().toByteArray();
+        return frameRecords.get(nextIndex - 1).getKey().toByteArray();
     }
 
     /** Returns the value of the current record. */
     public byte[] value() {
-        return run.get(next - 1).getValue().toByteArray();
+        return frameRecords.get(nextIndex - 1).getValue().toByteArray();
     }
 
     /**
@@ -106,7 +106,7 @@ public final class BackupReader implements Closeable {
         return sha256.orElseThrow(() -> new IllegalStateException("the backup has not been read to its end"));
     }
 
-    public long bytes() {
+    public long bytesRead() {
         return frames.position();
     }
 
@@ -117,30 +117,30 @@ public final class BackupReader implements Closeable {
 
     private void readFrame() throws IOException {
         byte[] digest = frames.digest();
-        Frame frame = frames.next();
+        Frame frame = frames.readFrame();
         switch (frame.getPartCase()) {
             case RECORDS -> {
-                run = frame.getRecords().getRecordsList();
-                next = 1;
+                frameRecords = frame.getRecords().getRecordsList();
+                nextIndex = 1;
             }
             case END -> {
-                checkEnd(frame.getEnd(), digest);
-                run = List.of();
-                next = 1;
+                verifyEndFrame(frame.getEnd(), digest);
+                frameRecords = List.of();
+                nextIndex = 1;
             }
-            case HEADER, PART_NOT_SET -> throw frames.damaged("has a type that is not valid at this position");
+            case HEADER, PART_NOT_SET -> throw frames.corruptFrameError("has a type that is not valid at this position");
         }
     }
 
-    private void checkEnd(End end, byte[] digest) throws IOException {
-        if (end.getRecords() != records) {
-            throw frames.damaged(
-                    "has a count of " + end.getRecords() + " records, but there are " + records + " before it");
+    private void verifyEndFrame(End end, byte[] digest) throws IOException {
+        if (end.getRecords() != recordCount) {
+            throw frames.corruptFrameError(
+                    "has a count of " + end.getRecords() + " records, but there are " + recordCount + " before it");
         }
         if (!Arrays.equals(end.getSha256().toByteArray(), digest)) {
-            throw frames.damaged("has a SHA-256 that does not match the data before it");
+            throw frames.corruptFrameError("has a SHA-256 that does not match the data before it");
         }
-        frames.requireEnd();
+        frames.requireEndOfFile();
         sha256 = Optional.of(HexFormat.of().formatHex(digest));
     }
 }

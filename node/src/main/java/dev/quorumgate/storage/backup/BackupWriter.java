@@ -16,51 +16,51 @@ import java.security.MessageDigest;
 public final class BackupWriter {
     private final MessageDigest digest = Sha256.newDigest();
     private final DataOutputStream out;
-    private Records.Builder run = Records.newBuilder();
-    private int runBytes;
-    private long records;
+    private Records.Builder pendingRecords = Records.newBuilder();
+    private int pendingBytes;
+    private long recordCount;
 
     /** Creates the writer, and immediately writes the file header. */
     public BackupWriter(OutputStream out, BackupManifest manifest) throws IOException {
         this.out = new DataOutputStream(new DigestOutputStream(out, digest));
-        this.out.write(BackupFormat.magic());
-        write(Frame.newBuilder().setHeader(manifest.toHeader()).build());
+        this.out.write(BackupFormat.magicBytes());
+        writeFrame(Frame.newBuilder().setHeader(manifest.toHeader()).build());
     }
 
     /** Adds a record to the backup. Records must be added in key order. */
-    public void record(byte[] key, byte[] value) throws IOException {
-        run.addRecords(Records.Record.newBuilder()
+    public void addRecord(byte[] key, byte[] value) throws IOException {
+        pendingRecords.addRecords(Records.Record.newBuilder()
                 .setKey(UnsafeByteOperations.unsafeWrap(key))
                 .setValue(UnsafeByteOperations.unsafeWrap(value)));
-        runBytes += key.length + value.length;
-        records++;
-        if (runBytes >= BackupFormat.FRAME_BYTES) {
-            writeRun();
+        pendingBytes += key.length + value.length;
+        recordCount++;
+        if (pendingBytes >= BackupFormat.FRAME_BYTES) {
+            writePendingRecords();
         }
     }
 
     /** Writes the final frame and flushes the stream. Readers reject a file without the final frame as corrupt. */
     public void finish() throws IOException {
-        if (runBytes > 0) {
-            writeRun();
+        if (pendingBytes > 0) {
+            writePendingRecords();
         }
         ByteString sha256 = UnsafeByteOperations.unsafeWrap(digest.digest());
-        write(Frame.newBuilder()
-                .setEnd(End.newBuilder().setRecords(records).setSha256(sha256))
+        writeFrame(Frame.newBuilder()
+                .setEnd(End.newBuilder().setRecords(recordCount).setSha256(sha256))
                 .build());
         out.flush();
     }
 
-    private void writeRun() throws IOException {
-        write(Frame.newBuilder().setRecords(run).build());
-        run = Records.newBuilder();
-        runBytes = 0;
+    private void writePendingRecords() throws IOException {
+        writeFrame(Frame.newBuilder().setRecords(pendingRecords).build());
+        pendingRecords = Records.newBuilder();
+        pendingBytes = 0;
     }
 
-    private void write(Frame frame) throws IOException {
+    private void writeFrame(Frame frame) throws IOException {
         byte[] message = frame.toByteArray();
         out.writeInt(message.length);
-        out.writeInt(BackupFormat.checksum(message));
+        out.writeInt(BackupFormat.computeChecksum(message));
         out.write(message);
     }
 }

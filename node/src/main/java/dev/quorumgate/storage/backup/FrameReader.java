@@ -27,12 +27,12 @@ final class FrameReader implements Closeable {
     }
 
     void readMagic() throws IOException {
-        byte[] magic = BackupFormat.magic();
-        byte[] read = in.readNBytes(magic.length);
-        if (!Arrays.equals(read, magic)) {
-            throw new DamagedBackupException("this is not a Quorumgate backup: the file signature does not match");
+        byte[] magic = BackupFormat.magicBytes();
+        byte[] actual = in.readNBytes(magic.length);
+        if (!Arrays.equals(actual, magic)) {
+            throw new CorruptBackupException("this is not a Quorumgate backup: the file signature does not match");
         }
-        advance(read);
+        recordBytesRead(actual);
     }
 
     /** Returns the SHA-256 of all bytes read so far. */
@@ -44,35 +44,35 @@ final class FrameReader implements Closeable {
         }
     }
 
-    Frame next() throws IOException {
+    Frame readFrame() throws IOException {
         frameStart = position;
-        ByteBuffer head = ByteBuffer.wrap(read(BackupFormat.FRAME_HEAD_BYTES));
-        int length = head.getInt();
-        int checksum = head.getInt();
+        ByteBuffer header = ByteBuffer.wrap(readFully(BackupFormat.FRAME_HEADER_BYTES));
+        int length = header.getInt();
+        int checksum = header.getInt();
         if (length <= 0 || length > BackupFormat.FRAME_BYTES_MAX) {
-            throw damaged("has a wrong length of " + Integer.toUnsignedString(length) + " bytes");
+            throw corruptFrameError("has a wrong length of " + Integer.toUnsignedString(length) + " bytes");
         }
-        byte[] message = read(length);
-        if (BackupFormat.checksum(message) != checksum) {
-            throw damaged("has a wrong checksum");
+        byte[] message = readFully(length);
+        if (BackupFormat.computeChecksum(message) != checksum) {
+            throw corruptFrameError("has a wrong checksum");
         }
         try {
             return Frame.parseFrom(message);
         } catch (InvalidProtocolBufferException e) {
-            throw damaged("cannot be read: " + e.getMessage());
+            throw corruptFrameError("cannot be read: " + e.getMessage());
         }
     }
 
-    void requireEnd() throws IOException {
+    void requireEndOfFile() throws IOException {
         if (in.read() >= 0) {
-            throw new DamagedBackupException(
+            throw new CorruptBackupException(
                     "the backup is damaged: there are more bytes after its end, at byte " + position);
         }
     }
 
     /** Creates an exception that reports corruption in the most recently read frame. */
-    DamagedBackupException damaged(String how) {
-        return new DamagedBackupException("the backup is damaged: the frame at byte " + frameStart + " " + how
+    CorruptBackupException corruptFrameError(String problem) {
+        return new CorruptBackupException("the backup is damaged: the frame at byte " + frameStart + " " + problem
                 + "; use another copy of the file");
     }
 
@@ -85,23 +85,23 @@ final class FrameReader implements Closeable {
      * Reads exactly {@code length} bytes. The buffer grows as data arrives, so a corrupt length cannot allocate more
      * memory than the rest of the file needs.
      */
-    private byte[] read(int length) throws IOException {
+    private byte[] readFully(int length) throws IOException {
         byte[] bytes;
         try {
             bytes = in.readNBytes(length);
         } catch (OutOfMemoryError e) {
-            throw damaged("has a length of " + length + " bytes, for which there is not enough memory");
+            throw corruptFrameError("has a length of " + length + " bytes, for which there is not enough memory");
         }
-        advance(bytes);
+        recordBytesRead(bytes);
         if (bytes.length < length) {
-            throw new DamagedBackupException("the backup is damaged: it ends at byte " + position
+            throw new CorruptBackupException("the backup is damaged: it ends at byte " + position
                     + (position == frameStart ? ", without its last frame" : ", within the frame at byte " + frameStart)
                     + "; it was truncated while it was written or copied");
         }
         return bytes;
     }
 
-    private void advance(byte[] bytes) {
+    private void recordBytesRead(byte[] bytes) {
         digest.update(bytes);
         position += bytes.length;
     }

@@ -29,7 +29,7 @@ import java.util.OptionalLong;
 public final class CommandCodec {
 
     /** The length of the entry prefix that contains the log format and the uncompressed size. */
-    public static final int HEAD_BYTES = 16;
+    public static final int PREFIX_BYTES = 16;
 
     private CommandCodec() {}
 
@@ -41,13 +41,13 @@ public final class CommandCodec {
      * Encodes a command, and compresses its pushes if the command exceeds the given size and compression makes it
      * smaller. A compressed command requires {@link LogFormat#CHECKS}.
      */
-    public static EncodedCommand encode(Command command, int plainBytesMax) {
-        dev.quorumgate.proto.log.Command plain = command.match(CommandEncoder.INSTANCE);
-        int size = plain.getSerializedSize();
-        dev.quorumgate.proto.log.Command packed = size > plainBytesMax ? PushCompression.pack(plain) : plain;
-        return packed.getSerializedSize() < size
-                ? new EncodedCommand(packed.toByteString(), LogFormat.CHECKS, stores(plain), size)
-                : new EncodedCommand(plain.toByteString(), formatOf(plain), stores(plain), 0);
+    public static EncodedCommand encode(Command command, int uncompressedBytesMax) {
+        dev.quorumgate.proto.log.Command uncompressed = command.accept(CommandEncoder.INSTANCE);
+        int size = uncompressed.getSerializedSize();
+        dev.quorumgate.proto.log.Command compressed = size > uncompressedBytesMax ? PushCompression.compress(uncompressed) : uncompressed;
+        return compressed.getSerializedSize() < size
+                ? new EncodedCommand(compressed.toByteString(), LogFormat.CHECKS, storesData(uncompressed), size)
+                : new EncodedCommand(uncompressed.toByteString(), formatOf(uncompressed), storesData(uncompressed), 0);
     }
 
     /**
@@ -57,18 +57,18 @@ public final class CommandCodec {
      */
     public static byte[] encode(List<EncodedCommand> commands) {
         int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(LogFormat.FIRST);
-        int unpacked = commands.stream().mapToInt(EncodedCommand::unpackedBytes).sum();
+        int uncompressedBytes = commands.stream().mapToInt(EncodedCommand::uncompressedBytes).sum();
         int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format)
-                + (unpacked == 0
+                + (uncompressedBytes == 0
                         ? 0
-                        : CodedOutputStream.computeUInt32Size(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, unpacked));
+                        : CodedOutputStream.computeUInt32Size(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, uncompressedBytes));
         for (EncodedCommand command : commands) {
             size += CodedOutputStream.computeBytesSize(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
         }
-        return WireBytes.of(size, out -> {
+        return ProtobufBytes.serialize(size, out -> {
             out.writeUInt32(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format);
-            if (unpacked != 0) {
-                out.writeUInt32(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, unpacked);
+            if (uncompressedBytes != 0) {
+                out.writeUInt32(LogEntry.UNPACKED_BYTES_FIELD_NUMBER, uncompressedBytes);
             }
             for (EncodedCommand command : commands) {
                 out.writeBytes(LogEntry.COMMANDS_FIELD_NUMBER, command.bytes());
@@ -77,7 +77,7 @@ public final class CommandCodec {
     }
 
     /**
-     * Merges several batches into one log entry, which records each batch's ID. See {@link LogFormat#sharesEntries}.
+     * Merges several batches into one log entry, which records each batch's ID. See {@link LogFormat#supportsMultiBatchEntries}.
      */
     public static byte[] merge(List<Proposal> batches) {
         ByteString merged = ByteString.EMPTY;
@@ -122,11 +122,11 @@ public final class CommandCodec {
      * Returns the uncompressed size of an entry's compressed commands, or 0 if none are compressed. The size is the
      * entry's second field.
      *
-     * @param head at least the first {@link #HEAD_BYTES} bytes of the entry
+     * @param prefix at least the first {@link #PREFIX_BYTES} bytes of the entry
      */
-    public static int unpackedBytes(byte[] head) {
+    public static int readUncompressedSize(byte[] prefix) {
         try {
-            CodedInputStream in = CodedInputStream.newInstance(head);
+            CodedInputStream in = CodedInputStream.newInstance(prefix);
             if (in.readTag() >>> 3 != LogEntry.FORMAT_VERSION_FIELD_NUMBER || in.readUInt32() < LogFormat.CHECKS) {
                 return 0;
             }
@@ -136,13 +136,13 @@ public final class CommandCodec {
         }
     }
 
-    /** Returns the log format that the leader assigns to an entry; see {@link LogFormat#toStamp}. */
-    public static int formatToStamp(InputStream entry, int commonFormat) {
-        return LogFormat.toStamp(() -> highestFormatIn(entry), commonFormat);
+    /** Returns the log format that the leader assigns to an entry; see {@link LogFormat#selectEntryFormat}. */
+    public static int chooseEntryFormat(InputStream entry, int commonFormat) {
+        return LogFormat.selectEntryFormat(() -> findHighestFormat(entry), commonFormat);
     }
 
     /** Returns the highest log format declared in an entry. A merged entry declares one format per batch. */
-    private static int highestFormatIn(InputStream entry) {
+    private static int findHighestFormat(InputStream entry) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry);
             int highest = LogFormat.FIRST;
@@ -163,11 +163,11 @@ public final class CommandCodec {
      * Returns whether a well-formed entry contains a command that stores data, as opposed to deleting data or changing
      * rules.
      */
-    public static boolean stores(byte[] entry) throws IOException {
-        return parse("it", ByteBuffer.wrap(entry)).getCommandsList().stream().anyMatch(CommandCodec::stores);
+    public static boolean storesData(byte[] entry) throws IOException {
+        return parse("it", ByteBuffer.wrap(entry)).getCommandsList().stream().anyMatch(CommandCodec::storesData);
     }
 
-    private static boolean stores(dev.quorumgate.proto.log.Command command) {
+    private static boolean storesData(dev.quorumgate.proto.log.Command command) {
         return switch (command.getKindCase()) {
             case PUSH, PUSH_GROUPS, RECORD_FAILURE, RESTORE, RESTORE_SERIES, PING, NOTE_REFUSAL, EXPORT -> true;
             case EXPIRE -> true; // groups must not age while their pushes are rejected
@@ -223,7 +223,7 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
      * Encodes the fields that the leader appends to an entry: the timestamp, the log format whose semantics apply, and
      * the table quotas. They override earlier values, because protobuf uses the last occurrence of a field.
      */
-    public static byte[] encodeStamp(long proposedAtNanos, int format, long trashBytesMax, TableQuota quota) {
+    public static byte[] encodeLeaderFields(long proposedAtNanos, int format, long trashBytesMax, TableQuota quota) {
         LogEntry.Builder stamp = LogEntry.newBuilder().setProposedAtNanos(proposedAtNanos);
         if (format > LogFormat.READ_BY_ALL) {
             stamp.setFormatVersion(format);
@@ -252,18 +252,18 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
      */
     public static Batch decode(long index, ByteBuffer bytes, Optional<Proposal.Id> id) throws IOException {
         LogEntry entry = parse("log entry " + index, bytes);
-        List<Command> commands = commands("log entry " + index, entry);
+        List<Command> commands = decodeCommands("log entry " + index, entry);
         return new Batch(
                 index,
                 entry.getProposedAtNanos(),
                 commands,
                 entry.getFormatVersion(),
                 entry.hasTrashBytesMax() ? OptionalLong.of(entry.getTrashBytesMax()) : OptionalLong.empty(),
-                quotaOf(entry),
-                origins(entry, id));
+                decodeQuota(entry),
+                decodeOrigins(entry, id));
     }
 
-    private static TableQuota quotaOf(LogEntry entry) {
+    private static TableQuota decodeQuota(LogEntry entry) {
         return entry.hasTableRoom()
                 ? new TableQuota(
                         entry.getTableRoom().getTrashBytes(),
@@ -272,30 +272,30 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
                 : TableQuota.UNLIMITED;
     }
 
-    private static List<Batch.Origin> origins(LogEntry entry, Optional<Proposal.Id> id) {
+    private static List<Batch.Origin> decodeOrigins(LogEntry entry, Optional<Proposal.Id> id) {
         if (entry.getOriginsCount() == 0) {
-            return id.map(own -> List.of(origin(own.clientId(), own.callId(), entry.getCommandsCount())))
+            return id.map(proposalId -> List.of(createOrigin(proposalId.clientId(), proposalId.callId(), entry.getCommandsCount())))
                     .orElse(List.of());
         }
         return entry.getOriginsList().stream()
-                .map(each -> origin(each.getClientId(), each.getCallId(), each.getCommands()))
+                .map(each -> createOrigin(each.getClientId(), each.getCallId(), each.getCommands()))
                 .toList();
     }
 
-    private static Batch.Origin origin(ByteString clientId, long callId, int commands) {
-        return new Batch.Origin(senderOf(clientId), callId, commands);
+    private static Batch.Origin createOrigin(ByteString clientId, long callId, int commands) {
+        return new Batch.Origin(formatClientId(clientId), callId, commands);
     }
 
-    public static String senderOf(ByteString clientId) {
+    public static String formatClientId(ByteString clientId) {
         return HexFormat.of().formatHex(clientId.toByteArray());
     }
 
-    private static List<Command> commands(String name, LogEntry entry) throws IOException {
+    private static List<Command> decodeCommands(String entryName, LogEntry entry) throws IOException {
         if (entry.getFormatVersion() > LogFormat.NEWEST) {
-            throw new IOException(name + " has format " + entry.getFormatVersion() + ", this node reads up to "
+            throw new IOException(entryName + " has format " + entry.getFormatVersion() + ", this node reads up to "
                     + LogFormat.NEWEST + "; upgrade it, its data is intact");
         }
-        CommandDecoder decoder = new CommandDecoder(name);
+        CommandDecoder decoder = new CommandDecoder(entryName);
         List<Command> commands = new ArrayList<>(entry.getCommandsCount());
         for (dev.quorumgate.proto.log.Command command : entry.getCommandsList()) {
             commands.add(decoder.decode(command));
@@ -308,10 +308,10 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
      *
      * @throws IOException if the entry cannot be decoded, and so would stop every node that applies it
      */
-    public static void check(byte[] entry) throws IOException {
+    public static void validateEntry(byte[] entry) throws IOException {
         try {
             LogEntry parsed = parse("it", ByteBuffer.wrap(entry));
-            commands("it", parsed);
+            decodeCommands("it", parsed);
             if (parsed.getOriginsCount() > 0) {
                 throw new IOException("it names the origins of its commands, which only the leader may do");
             }
@@ -320,14 +320,14 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
         }
     }
 
-    private static LogEntry parse(String name, ByteBuffer bytes) throws IOException {
+    private static LogEntry parse(String entryName, ByteBuffer bytes) throws IOException {
         try {
             // Without aliasing, the parser would copy each family. Decoded commands retain no reference to these bytes.
             CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
             in.enableAliasing(true);
             return LogEntry.parser().parseFrom(in);
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException(name + " is damaged: " + e.getMessage(), e);
+            throw new IOException(entryName + " is damaged: " + e.getMessage(), e);
         }
     }
 }

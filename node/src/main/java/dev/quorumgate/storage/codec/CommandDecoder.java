@@ -26,15 +26,15 @@ import java.util.UUID;
 
 /** Converts the protobuf messages in a log entry to commands. */
 final class CommandDecoder {
-    private final String entry;
+    private final String entryName;
 
     /**
      * Creates a decoder for one log entry.
      *
-     * @param entry the entry's name in error messages
+     * @param entryName the entry's name in error messages
      */
-    CommandDecoder(String entry) {
-        this.entry = entry;
+    CommandDecoder(String entryName) {
+        this.entryName = entryName;
     }
 
     /**
@@ -49,18 +49,18 @@ final class CommandDecoder {
                     decode(command.getPush()), new UUID(operator.getKeyHigh(), operator.getKeyLow()));
         }
         if (!command.hasClient()) {
-            return action(command);
+            return decodeByKind(command);
         }
         Client client = command.getClient();
         return new Command.Request(
-                action(command),
+                decodeByKind(command),
                 client.getUserNamesList(),
                 client.hasKeyHigh()
                         ? Optional.of(new UUID(client.getKeyHigh(), client.getKeyLow()))
                         : Optional.empty());
     }
 
-    private Command action(dev.quorumgate.proto.log.Command command) throws IOException {
+    private Command decodeByKind(dev.quorumgate.proto.log.Command command) throws IOException {
         return switch (command.getKindCase()) {
             case PUSH -> decode(command.getPush());
             case PUSH_GROUPS -> {
@@ -80,7 +80,7 @@ final class CommandDecoder {
             }
             case NOTE_REFUSAL -> {
                 NoteRefusal note = command.getNoteRefusal();
-                yield new Command.NoteRefusal(decode(note.getKey()), note.getReason(), note.getSource());
+                yield new Command.RecordRefusal(decode(note.getKey()), note.getReason(), note.getSource());
             }
             case PING -> decode(command.getPing());
             case EXPORT -> decode(command.getExport());
@@ -89,19 +89,19 @@ final class CommandDecoder {
             case DELETE_GROUPS -> {
                 DeleteGroups delete = command.getDeleteGroups();
                 yield new Command.DeleteGroups(
-                        keys(delete.getKeysList()),
+                        decodeKeys(delete.getKeysList()),
                         switch (delete.getPurpose()) {
                             case DELETE -> Command.Purpose.DELETE;
                             case RETIRE -> Command.Purpose.RETIRE;
                             case FORGET -> Command.Purpose.FORGET;
-                            case UNRECOGNIZED -> throw unknown("a deletion");
+                            case UNRECOGNIZED -> throw unknownContentError("a deletion");
                         },
                         delete.hasDeletion() ? OptionalLong.of(delete.getDeletion()) : OptionalLong.empty(),
                         delete.getHasMore());
             }
             case RESTORE ->
                 new Command.Restore(
-                        keys(command.getRestore().getKeysList()),
+                        decodeKeys(command.getRestore().getKeysList()),
                         command.getRestore().getChecked(),
                         decode(command.getRestore().getLimits()));
             case CHANGE_SERIES -> decode(command.getChangeSeries());
@@ -124,9 +124,9 @@ final class CommandDecoder {
                 new Command.Expire(
                         command.getExpire().getClockNanos(),
                         command.getExpire().getElapsedNanos(),
-                        keys(command.getExpire().getKeysList()));
+                        decodeKeys(command.getExpire().getKeysList()));
             case RESUME -> new Command.Resume(command.getResume().getId());
-            case KIND_NOT_SET -> throw unknown("a command");
+            case KIND_NOT_SET -> throw unknownContentError("a command");
         };
     }
 
@@ -136,12 +136,12 @@ final class CommandDecoder {
             case EXPIRE -> Command.SeriesAction.EXPIRE;
             case MERGE -> Command.SeriesAction.MERGE;
             case RECOUNT -> Command.SeriesAction.RECOUNT;
-            default -> throw unknown("a change of series");
+            default -> throw unknownContentError("a change of series");
         };
         return new Command.ChangeSeries(
                 decode(change.getKey()),
                 action,
-                families(change.getSeriesList()),
+                decodeFamilies(change.getSeriesList()),
                 change.hasDeletion() ? OptionalLong.of(change.getDeletion()) : OptionalLong.empty(),
                 change.getHasMore());
     }
@@ -152,7 +152,7 @@ final class CommandDecoder {
             case LOG -> Command.Signal.LOG;
             case EXIT -> Command.Signal.EXIT;
             case FAIL -> Command.Signal.FAIL;
-            default -> throw unknown("a ping");
+            default -> throw unknownContentError("a ping");
         };
         return new Command.Ping(
                 decode(ping.getKey()),
@@ -174,13 +174,13 @@ final class CommandDecoder {
             try {
                 metrics.add(PointsCodec.decode(points));
             } catch (IOException e) {
-                throw unknown("an export (" + e.getMessage() + ")");
+                throw unknownContentError("an export (" + e.getMessage() + ")");
             }
         }
         if (export.hasProcess()
                 && metrics.stream()
-                        .anyMatch(each -> each.places().size() != each.family().metricCount())) {
-            throw unknown("an export without the places of its points");
+                        .anyMatch(each -> each.pointKeys().size() != each.family().metricCount())) {
+            throw unknownContentError("an export without the places of its points");
         }
         return new Command.Export(
                 decode(export.getKey()),
@@ -196,34 +196,34 @@ final class CommandDecoder {
                 export.getSource());
     }
 
-    private List<MetricFamily> families(List<ByteString> encoded) throws IOException {
+    private List<MetricFamily> decodeFamilies(List<ByteString> encoded) throws IOException {
         List<MetricFamily> families = new ArrayList<>(encoded.size());
         for (ByteString family : encoded) {
             try {
                 families.add(FamilyCodec.decode(family));
             } catch (IOException e) {
-                throw unknown("a family (" + e.getMessage() + ")");
+                throw unknownContentError("a family (" + e.getMessage() + ")");
             }
         }
         return families;
     }
 
-    private List<MetricFamily> unpacked(ByteString packed) throws IOException {
+    private List<MetricFamily> decompressFamilies(ByteString compressed) throws IOException {
         try {
-            return PushCompression.unpack(packed);
+            return PushCompression.decompress(compressed);
         } catch (IOException e) {
-            throw unknown("a packed family (" + e.getMessage() + ")");
+            throw unknownContentError("a packed family (" + e.getMessage() + ")");
         }
     }
 
     private Command.Push decode(Push push) throws IOException {
         List<MetricFamily> families = push.getPackedFamilies().isEmpty()
-                ? families(push.getFamiliesList())
-                : unpacked(push.getPackedFamilies());
+                ? decodeFamilies(push.getFamiliesList())
+                : decompressFamilies(push.getPackedFamilies());
         Command.Scope scope = switch (push.getScope()) {
             case GROUP -> Command.Scope.GROUP;
             case NAMED_FAMILIES -> Command.Scope.NAMED_FAMILIES;
-            default -> throw unknown("a push of a scope");
+            default -> throw unknownContentError("a push of a scope");
         };
         return new Command.Push(
                 decode(push.getKey()),
@@ -233,13 +233,13 @@ final class CommandDecoder {
                 decode(push.getLimits()),
                 push.getSource(),
                 push.hasImported()
-                        ? Optional.of(new Command.Times(
+                        ? Optional.of(new Command.ImportMetadata(
                                 push.getImported().getPushedAtNanos(),
                                 push.getImported().getFailedAtNanos(),
                                 push.getImported().getUndoesDeletion(),
                                 push.getImported().getAddsToTotals(),
                                 push.getImported().hasSaved()
-                                        ? Optional.of(SavedGroupCodec.decode(
+                                        ? Optional.of(GroupBackupStateCodec.decode(
                                                 push.getImported().getSaved()))
                                         : Optional.empty()))
                         : Optional.empty());
@@ -253,9 +253,9 @@ final class CommandDecoder {
                     delete.hasStepsMax() ? delete.getStepsMax() : Command.DeleteMatching.UNLIMITED_STEPS,
                     delete.hasSeenSequence() ? OptionalLong.of(delete.getSeenSequence()) : OptionalLong.empty());
         } catch (IllegalArgumentException e) {
-            throw unknown("a label matcher");
+            throw unknownContentError("a label matcher");
         } catch (InvalidSelectorException e) {
-            throw new IOException(entry + " holds a selector that no node sends: " + e.getMessage(), e);
+            throw new IOException(entryName + " holds a selector that no node sends: " + e.getMessage(), e);
         }
     }
 
@@ -273,12 +273,12 @@ final class CommandDecoder {
         return GroupingKey.of(labels);
     }
 
-    private static List<GroupingKey> keys(List<dev.quorumgate.proto.log.GroupingKey> keys) {
+    private static List<GroupingKey> decodeKeys(List<dev.quorumgate.proto.log.GroupingKey> keys) {
         return keys.stream().map(key -> decode(key)).toList();
     }
 
-    private IOException unknown(String what) {
+    private IOException unknownContentError(String description) {
         return new IOException(
-                entry + " holds " + what + " that this node does not know; upgrade it, its data is intact");
+                entryName + " holds " + description + " that this node does not know; upgrade it, its data is intact");
     }
 }

@@ -24,25 +24,25 @@ import dev.quorumgate.state.rules.StoreLimits;
 import java.util.UUID;
 
 /** Converts commands to protobuf messages for the Raft log. */
-final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Command> {
+final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.Command> {
     static final CommandEncoder INSTANCE = new CommandEncoder();
 
     private CommandEncoder() {}
 
     @Override
-    public dev.quorumgate.proto.log.Command push(Command.Push push) {
-        return command().setPush(encode(push)).build();
+    public dev.quorumgate.proto.log.Command visitPush(Command.Push push) {
+        return newCommandBuilder().setPush(encode(push)).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command pushGroups(Command.PushGroups pushes) {
+    public dev.quorumgate.proto.log.Command visitPushGroups(Command.PushGroups pushes) {
         PushGroups.Builder encoded = PushGroups.newBuilder();
         pushes.pushes().forEach(push -> encoded.addPushes(encode(push)));
-        return command().setPushGroups(encoded).build();
+        return newCommandBuilder().setPushGroups(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command recordFailure(Command.RecordFailure failure) {
+    public dev.quorumgate.proto.log.Command visitRecordFailure(Command.RecordFailure failure) {
         RecordFailure.Builder encoded = RecordFailure.newBuilder()
                 .setKey(encode(failure.key()))
                 .setReason(failure.reason())
@@ -50,12 +50,12 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
         if (!failure.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(failure.limits()));
         }
-        return command().setRecordFailure(encoded).build();
+        return newCommandBuilder().setRecordFailure(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command noteRefusal(Command.NoteRefusal refusal) {
-        return command()
+    public dev.quorumgate.proto.log.Command visitRecordRefusal(Command.RecordRefusal refusal) {
+        return newCommandBuilder()
                 .setNoteRefusal(NoteRefusal.newBuilder()
                         .setKey(encode(refusal.key()))
                         .setReason(refusal.reason())
@@ -64,8 +64,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command ping(Command.Ping ping) {
-        return command()
+    public dev.quorumgate.proto.log.Command visitPing(Command.Ping ping) {
+        return newCommandBuilder()
                 .setPing(Ping.newBuilder()
                         .setKey(encode(ping.key()))
                         .setSignal(Ping.Signal.valueOf(ping.signal().name()))
@@ -82,7 +82,7 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command export(Command.Export export) {
+    public dev.quorumgate.proto.log.Command visitExport(Command.Export export) {
         Export.Builder encoded = Export.newBuilder()
                 .setKey(encode(export.key()))
                 .addAllResourceLabels(export.resourceLabels())
@@ -95,18 +95,18 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                 .setSource(export.source());
         export.metrics().forEach(points -> encoded.addMetrics(PointsCodec.encode(points)));
         export.process().map(PointsCodec::encodeProcess).ifPresent(encoded::setProcess);
-        return command().setExport(encoded).build();
+        return newCommandBuilder().setExport(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command delete(Command.Delete delete) {
-        return command()
+    public dev.quorumgate.proto.log.Command visitDelete(Command.Delete delete) {
+        return newCommandBuilder()
                 .setDelete(Delete.newBuilder().setKey(encode(delete.key())))
                 .build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command deleteMatching(Command.DeleteMatching delete) {
+    public dev.quorumgate.proto.log.Command visitDeleteMatching(Command.DeleteMatching delete) {
         DeleteMatching.Builder encoded =
                 DeleteMatching.newBuilder().addAllMatchers(SelectorCodec.encode(delete.selector()));
         delete.expectedCount().ifPresent(encoded::setExpectedCount);
@@ -114,59 +114,59 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
             encoded.setStepsMax(delete.stepsMax());
         }
         delete.seenSequence().ifPresent(encoded::setSeenSequence);
-        return command().setDeleteMatching(encoded).build();
+        return newCommandBuilder().setDeleteMatching(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command wipe(Command.Wipe wipe) {
-        return command().setWipe(Wipe.getDefaultInstance()).build();
+    public dev.quorumgate.proto.log.Command visitWipe(Command.Wipe wipe) {
+        return newCommandBuilder().setWipe(Wipe.getDefaultInstance()).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command deleteGroups(Command.DeleteGroups delete) {
+    public dev.quorumgate.proto.log.Command visitDeleteGroups(Command.DeleteGroups delete) {
         DeleteGroups.Builder encoded = DeleteGroups.newBuilder()
                 .setPurpose(DeleteGroups.Purpose.valueOf(delete.purpose().name()))
                 .setHasMore(delete.hasMore());
-        delete.deletion().ifPresent(encoded::setDeletion);
+        delete.deletionId().ifPresent(encoded::setDeletion);
         delete.keys().forEach(key -> encoded.addKeys(encode(key)));
-        return command().setDeleteGroups(encoded).build();
+        return newCommandBuilder().setDeleteGroups(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command restore(Command.Restore restore) {
+    public dev.quorumgate.proto.log.Command visitRestore(Command.Restore restore) {
         Restore.Builder encoded =
                 Restore.newBuilder().setChecked(restore.checked()).setLimits(encode(restore.limits()));
         restore.keys().forEach(key -> encoded.addKeys(encode(key)));
-        return command().setRestore(encoded).build();
+        return newCommandBuilder().setRestore(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command changeSeries(Command.ChangeSeries change) {
+    public dev.quorumgate.proto.log.Command visitChangeSeries(Command.ChangeSeries change) {
         ChangeSeries.Builder encoded = ChangeSeries.newBuilder()
                 .setKey(encode(change.key()))
                 .setAction(ChangeSeries.Action.valueOf(change.action().name()))
                 .setHasMore(change.hasMore());
         change.series().forEach(family -> encoded.addSeries(FamilyCodec.encode(family)));
-        change.deletion().ifPresent(encoded::setDeletion);
-        return command().setChangeSeries(encoded).build();
+        change.deletionId().ifPresent(encoded::setDeletion);
+        return newCommandBuilder().setChangeSeries(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command restoreSeries(Command.RestoreSeries restore) {
-        return command()
+    public dev.quorumgate.proto.log.Command visitRestoreSeries(Command.RestoreSeries restore) {
+        return newCommandBuilder()
                 .setRestoreSeries(RestoreSeries.newBuilder()
                         .setKey(encode(restore.key()))
-                        .setDeletion(restore.deletion())
+                        .setDeletion(restore.deletionId())
                         .setChecked(restore.checked())
                         .setLimits(encode(restore.limits())))
                 .build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command keyedPush(Command.KeyedPush keyed) {
-        UUID key = keyed.idempotencyKey();
-        return command()
-                .setPush(encode(keyed.push()))
+    public dev.quorumgate.proto.log.Command visitKeyedPush(Command.KeyedPush keyedPush) {
+        UUID key = keyedPush.idempotencyKey();
+        return newCommandBuilder()
+                .setPush(encode(keyedPush.push()))
                 .setOperator(Client.newBuilder()
                         .setKeyHigh(key.getMostSignificantBits())
                         .setKeyLow(key.getLeastSignificantBits()))
@@ -174,35 +174,35 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command setRules(Command.SetRules change) {
-        dev.quorumgate.proto.log.Command.Builder encoded = command().setSetRules(RulesCodec.encode(change.rules()));
+    public dev.quorumgate.proto.log.Command visitSetRules(Command.SetRules change) {
+        dev.quorumgate.proto.log.Command.Builder encoded = newCommandBuilder().setSetRules(RulesCodec.encode(change.rules()));
         change.ifVersion().ifPresent(encoded::setIfRulesVersion);
         return encoded.build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command expire(Command.Expire expire) {
+    public dev.quorumgate.proto.log.Command visitExpire(Command.Expire expire) {
         Expire.Builder encoded =
                 Expire.newBuilder().setClockNanos(expire.clockNanos()).setElapsedNanos(expire.elapsedNanos());
         expire.keys().forEach(key -> encoded.addKeys(encode(key)));
-        return command().setExpire(encoded).build();
+        return newCommandBuilder().setExpire(encoded).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command resume(Command.Resume resume) {
-        return command().setResume(Resume.newBuilder().setId(resume.id())).build();
+    public dev.quorumgate.proto.log.Command visitResume(Command.Resume resume) {
+        return newCommandBuilder().setResume(Resume.newBuilder().setId(resume.id())).build();
     }
 
     @Override
-    public dev.quorumgate.proto.log.Command request(Command.Request request) {
+    public dev.quorumgate.proto.log.Command visitRequest(Command.Request request) {
         Client.Builder client = Client.newBuilder().addAllUserNames(request.userNames());
         request.idempotencyKey()
                 .ifPresent(key ->
                         client.setKeyHigh(key.getMostSignificantBits()).setKeyLow(key.getLeastSignificantBits()));
-        return request.command().match(this).toBuilder().setClient(client).build();
+        return request.command().accept(this).toBuilder().setClient(client).build();
     }
 
-    private static dev.quorumgate.proto.log.Command.Builder command() {
+    private static dev.quorumgate.proto.log.Command.Builder newCommandBuilder() {
         return dev.quorumgate.proto.log.Command.newBuilder();
     }
 
@@ -219,8 +219,8 @@ final class CommandEncoder implements Command.Cases<dev.quorumgate.proto.log.Com
                         .setUndoesDeletion(times.undoesDeletion())
                         .setAddsToTotals(times.addsToTotals()));
         push.imported()
-                .flatMap(Command.Times::saved)
-                .ifPresent(saved -> encoded.getImportedBuilder().setSaved(SavedGroupCodec.encode(saved)));
+                .flatMap(Command.ImportMetadata::backupState)
+                .ifPresent(backupState -> encoded.getImportedBuilder().setSaved(GroupBackupStateCodec.encode(backupState)));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

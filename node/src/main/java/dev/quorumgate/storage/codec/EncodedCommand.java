@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
  *
  * @param bytes a serialized {@code quorumgate.log.v1.Command}
  * @param format the lowest log format that supports the command
- * @param stores true if the command stores data, as opposed to deleting data or changing rules
- * @param unpackedBytes the command's size before its families were compressed, or 0 if they are not compressed
+ * @param storesData true if the command stores data, as opposed to deleting data or changing rules
+ * @param uncompressedBytes the command's size before its families were compressed, or 0 if they are not compressed
  */
-public record EncodedCommand(ByteString bytes, int format, boolean stores, int unpackedBytes) {
+public record EncodedCommand(ByteString bytes, int format, boolean storesData, int uncompressedBytes) {
     public int size() {
         return bytes.size();
     }

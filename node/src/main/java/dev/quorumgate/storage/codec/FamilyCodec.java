@@ -24,7 +24,7 @@ final class FamilyCodec {
      * Caches decoded family metadata. Most pushes repeat their metric names and HELP texts, which then need not be
      * decoded, validated and hashed again.
      */
-    private static final BytesCache<FamilyMetadata> KNOWN_HEADERS = new BytesCache<>();
+    private static final BytesCache<FamilyMetadata> METADATA_CACHE = new BytesCache<>();
 
     private FamilyCodec() {}
 
@@ -36,34 +36,34 @@ final class FamilyCodec {
         FamilyMetadata metadata = family.metadata();
         int type = metadata.type().number();
         byte[] name = metadata.name().getBytes(StandardCharsets.UTF_8);
-        byte[] help = utf8(metadata.help());
-        byte[] unit = utf8(metadata.unit());
+        byte[] help = toUtf8OrNull(metadata.help());
+        byte[] unit = toUtf8OrNull(metadata.unit());
         byte[] metrics = family.metricCount() == 0 ? null : family.metrics();
-        int size = sizeOf(Family.NAME_FIELD_NUMBER, name)
+        int size = computeFieldSize(Family.NAME_FIELD_NUMBER, name)
                 + (type == 0 ? 0 : CodedOutputStream.computeUInt32Size(Family.TYPE_FIELD_NUMBER, type))
-                + sizeOf(Family.HELP_FIELD_NUMBER, help)
-                + sizeOf(Family.UNIT_FIELD_NUMBER, unit)
-                + sizeOf(Family.METRICS_FIELD_NUMBER, metrics);
-        return UnsafeByteOperations.unsafeWrap(WireBytes.of(size, out -> {
-            write(out, Family.NAME_FIELD_NUMBER, name);
+                + computeFieldSize(Family.HELP_FIELD_NUMBER, help)
+                + computeFieldSize(Family.UNIT_FIELD_NUMBER, unit)
+                + computeFieldSize(Family.METRICS_FIELD_NUMBER, metrics);
+        return UnsafeByteOperations.unsafeWrap(ProtobufBytes.serialize(size, out -> {
+            writeIfPresent(out, Family.NAME_FIELD_NUMBER, name);
             if (type != 0) {
                 out.writeUInt32(Family.TYPE_FIELD_NUMBER, type);
             }
-            write(out, Family.HELP_FIELD_NUMBER, help);
-            write(out, Family.UNIT_FIELD_NUMBER, unit);
-            write(out, Family.METRICS_FIELD_NUMBER, metrics);
+            writeIfPresent(out, Family.HELP_FIELD_NUMBER, help);
+            writeIfPresent(out, Family.UNIT_FIELD_NUMBER, unit);
+            writeIfPresent(out, Family.METRICS_FIELD_NUMBER, metrics);
         }));
     }
 
-    private static byte @Nullable [] utf8(Optional<String> text) {
+    private static byte @Nullable [] toUtf8OrNull(Optional<String> text) {
         return text.isEmpty() ? null : text.get().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static int sizeOf(int field, byte @Nullable [] value) {
+    private static int computeFieldSize(int field, byte @Nullable [] value) {
         return value == null ? 0 : CodedOutputStream.computeByteArraySize(field, value);
     }
 
-    private static void write(CodedOutputStream out, int field, byte @Nullable [] value) throws IOException {
+    private static void writeIfPresent(CodedOutputStream out, int field, byte @Nullable [] value) throws IOException {
         if (value != null) {
             out.writeByteArray(field, value);
         }
@@ -90,15 +90,15 @@ final class FamilyCodec {
         if (!in.isAtEnd()) {
             throw new IOException("it has a field after its metrics");
         }
-        FamilyMetadata metadata = KNOWN_HEADERS.get(bytes, 0, headerLength);
+        FamilyMetadata metadata = METADATA_CACHE.get(bytes, 0, headerLength);
         if (metadata == null) {
-            metadata = metadata(bytes, headerLength);
-            KNOWN_HEADERS.put(bytes, 0, headerLength, metadata);
+            metadata = parseMetadata(bytes, headerLength);
+            METADATA_CACHE.put(bytes, 0, headerLength, metadata);
         }
         return MetricFamily.ofCanonical(metadata, metrics);
     }
 
-    private static FamilyMetadata metadata(byte[] bytes, int headerLength) throws IOException {
+    private static FamilyMetadata parseMetadata(byte[] bytes, int headerLength) throws IOException {
         Family fields = Family.parser().parseFrom(bytes, 0, headerLength);
         return new FamilyMetadata(
                 fields.getName(),

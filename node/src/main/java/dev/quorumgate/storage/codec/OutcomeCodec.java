@@ -29,17 +29,17 @@ public final class OutcomeCodec {
      *
      * @throws IOException if the bytes are malformed, or do not contain exactly one outcome per command
      */
-    public static List<Outcome> decode(ByteString bytes, int commands) throws IOException {
+    public static List<Outcome> decode(ByteString bytes, int commandCount) throws IOException {
         List<Outcome> outcomes = decode(bytes);
-        if (outcomes.size() != commands) {
-            throw new IOException(outcomes.size() + " outcomes for " + commands + " commands");
+        if (outcomes.size() != commandCount) {
+            throw new IOException(outcomes.size() + " outcomes for " + commandCount + " commands");
         }
         return outcomes;
     }
 
     public static List<Outcome> decode(ByteString bytes) throws InvalidProtocolBufferException {
         return Outcomes.parseFrom(bytes).getOutcomesList().stream()
-                .map(one -> decode(one))
+                .map(encoded -> decode(encoded))
                 .toList();
     }
 
@@ -50,7 +50,7 @@ public final class OutcomeCodec {
                     .setRejectedCause(encode(rejected.cause()))
                     .setRejectedPosition(rejected.position());
         } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
-            encoded.setUnexpectedCount(unexpected.matching());
+            encoded.setUnexpectedCount(unexpected.matchCount());
         } else if (outcome instanceof Outcome.Restored restored) {
             encoded.getRestoredBuilder()
                     .setGroups(restored.groups())
@@ -58,28 +58,28 @@ public final class OutcomeCodec {
                     .setReason(restored.reason());
         } else if (outcome instanceof Outcome.SeriesChanged changed) {
             encoded.getSeriesChangedBuilder()
-                    .setDeletion(changed.deletion())
+                    .setDeletion(changed.deletionId())
                     .setSeries(changed.series())
                     .setLost(changed.lost());
         } else if (outcome instanceof Outcome.Exported exported) {
             encoded.setRefusedPoints(PointsCodec.encode(exported.refused()))
                     .setRejectedCause(encode(exported.cause()))
-                    .setForgottenPoints(exported.forgotten())
+                    .setForgottenPoints(exported.evictedSenderPoints())
                     .addAllWarnings(exported.warnings().stream()
                             .map(PointsCodec::encodeWarning)
                             .toList());
-        } else if (outcome instanceof Outcome.Outdated) {
+        } else if (outcome instanceof Outcome.RulesOutdated) {
             encoded.setOutdated(true);
-        } else if (outcome instanceof Outcome.Forgotten) {
+        } else if (outcome instanceof Outcome.RetryTooLate) {
             encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Deferred) {
             encoded.setForgotten(true).setDeferred(true);
         } else if (outcome instanceof Outcome.Unfinished unfinished) {
-            encoded.mergeFrom(encode(unfinished.soFar()))
+            encoded.mergeFrom(encode(unfinished.partialOutcome()))
                     .setForgotten(true)
                     .getUnfinishedBuilder()
                     .setId(unfinished.id())
-                    .setKeysDone(unfinished.keysDone());
+                    .setKeysDone(unfinished.itemsDone());
         } else if (outcome instanceof Outcome.Accepted accepted) {
             encoded.setDeletedGroups(accepted.deletedGroups());
             accepted.hint().ifPresent(hint -> encode(hint, encoded));
@@ -96,8 +96,8 @@ public final class OutcomeCodec {
             encoded.setGroupsOfJob(noSuchGroup.groupsOfJob());
         } else if (hint instanceof Hint.AlternatingSources alternating) {
             encoded.setAlternatingHost(alternating.otherHost());
-        } else if (hint instanceof Hint.NotRestorable lost) {
-            encoded.setNotRestorable(lost.groups());
+        } else if (hint instanceof Hint.NotRestorable notRestorable) {
+            encoded.setNotRestorable(notRestorable.groups());
         } else if (hint instanceof Hint.Repeated) {
             encoded.setRepeatedKey(true);
         } else if (hint instanceof Hint.PushedSince) {
@@ -106,8 +106,8 @@ public final class OutcomeCodec {
             encoded.setDeletedSince(true);
         } else if (hint instanceof Hint.Unchanged) {
             encoded.setUnchanged(true);
-        } else if (hint instanceof Hint.Treatment treatment) {
-            encoded.setTreatment(treatment.sentence());
+        } else if (hint instanceof Hint.MetricNotice treatment) {
+            encoded.setTreatment(treatment.message());
         } else if (hint instanceof Hint.OwnTotals totals) {
             encoded.setOwnTotals(totals.name());
         } else if (hint instanceof Hint.FromBackup backup) {
@@ -117,64 +117,64 @@ public final class OutcomeCodec {
         }
     }
 
-    private static Outcome decode(dev.quorumgate.proto.log.Outcome one) {
-        if (one.hasRejectedBecause()) {
-            return new Outcome.Rejected(causeOf(one), one.getRejectedBecause(), one.getRejectedPosition());
+    private static Outcome decode(dev.quorumgate.proto.log.Outcome encoded) {
+        if (encoded.hasRejectedBecause()) {
+            return new Outcome.Rejected(decodeCause(encoded), encoded.getRejectedBecause(), encoded.getRejectedPosition());
         }
-        if (one.hasRefusedPoints()) {
+        if (encoded.hasRefusedPoints()) {
             return new Outcome.Exported(
-                    PointsCodec.decode(one.getRefusedPoints()),
-                    causeOf(one),
-                    one.getForgottenPoints(),
-                    one.getWarningsList().stream()
+                    PointsCodec.decode(encoded.getRefusedPoints()),
+                    decodeCause(encoded),
+                    encoded.getForgottenPoints(),
+                    encoded.getWarningsList().stream()
                             .map(PointsCodec::decodeWarning)
                             .toList());
         }
-        if (one.getOutdated()) {
-            return new Outcome.Outdated();
+        if (encoded.getOutdated()) {
+            return new Outcome.RulesOutdated();
         }
-        if (one.hasUnfinished()) {
+        if (encoded.hasUnfinished()) {
             return new Outcome.Unfinished(
-                    one.getUnfinished().getId(), one.getUnfinished().getKeysDone(), effect(one));
+                    encoded.getUnfinished().getId(), encoded.getUnfinished().getKeysDone(), decodeAppliedOutcome(encoded));
         }
-        if (one.getForgotten()) {
-            return one.getDeferred() ? new Outcome.Deferred() : new Outcome.Forgotten();
+        if (encoded.getForgotten()) {
+            return encoded.getDeferred() ? new Outcome.Deferred() : new Outcome.RetryTooLate();
         }
-        return effect(one);
+        return decodeAppliedOutcome(encoded);
     }
 
-    private static Outcome.Cause causeOf(dev.quorumgate.proto.log.Outcome one) {
-        return one.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
+    private static Outcome.Cause decodeCause(dev.quorumgate.proto.log.Outcome encoded) {
+        return encoded.getRejectedCause() == dev.quorumgate.proto.log.Outcome.Cause.UNRECOGNIZED
                 ? Outcome.Cause.INCONSISTENT
-                : Outcome.Cause.valueOf(one.getRejectedCause().name());
+                : Outcome.Cause.valueOf(encoded.getRejectedCause().name());
     }
 
-    private static Outcome effect(dev.quorumgate.proto.log.Outcome one) {
-        if (one.hasRestored()) {
-            Restored restored = one.getRestored();
+    private static Outcome decodeAppliedOutcome(dev.quorumgate.proto.log.Outcome encoded) {
+        if (encoded.hasRestored()) {
+            Restored restored = encoded.getRestored();
             return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());
         }
-        if (one.hasSeriesChanged()) {
-            var changed = one.getSeriesChanged();
+        if (encoded.hasSeriesChanged()) {
+            var changed = encoded.getSeriesChanged();
             return new Outcome.SeriesChanged(changed.getDeletion(), changed.getSeries(), changed.getLost());
         }
-        if (one.hasUnexpectedCount()) {
-            return new Outcome.UnexpectedCount(one.getUnexpectedCount());
+        if (encoded.hasUnexpectedCount()) {
+            return new Outcome.UnexpectedCount(encoded.getUnexpectedCount());
         }
         return new Outcome.Accepted(
-                one.getDeletedGroups(),
-                switch (one.getHintCase()) {
-                    case GROUPS_OF_JOB -> Optional.of(new Hint.NoSuchGroup(one.getGroupsOfJob()));
-                    case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(one.getAlternatingHost()));
+                encoded.getDeletedGroups(),
+                switch (encoded.getHintCase()) {
+                    case GROUPS_OF_JOB -> Optional.of(new Hint.NoSuchGroup(encoded.getGroupsOfJob()));
+                    case ALTERNATING_HOST -> Optional.of(new Hint.AlternatingSources(encoded.getAlternatingHost()));
                     case PUSHED_SINCE -> Optional.of(new Hint.PushedSince());
                     case DELETED_SINCE -> Optional.of(new Hint.DeletedSince());
                     case UNCHANGED -> Optional.of(new Hint.Unchanged());
-                    case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(one.getNotRestorable()));
+                    case NOT_RESTORABLE -> Optional.of(new Hint.NotRestorable(encoded.getNotRestorable()));
                     case REPEATED_KEY -> Optional.of(new Hint.Repeated());
-                    case TREATMENT -> Optional.of(new Hint.Treatment(one.getTreatment()));
-                    case OWN_TOTALS -> Optional.of(Hint.OwnTotals.valueOf(one.getOwnTotals()));
+                    case TREATMENT -> Optional.of(new Hint.MetricNotice(encoded.getTreatment()));
+                    case OWN_TOTALS -> Optional.of(Hint.OwnTotals.valueOf(encoded.getOwnTotals()));
                     case BACKUP_EFFECTS ->
-                        Optional.of(new Hint.FromBackup(one.getBackupEffects().getNamesList().stream()
+                        Optional.of(new Hint.FromBackup(encoded.getBackupEffects().getNamesList().stream()
                                 .map(Hint.BackupEffect::valueOf)
                                 .collect(Collectors.toUnmodifiableSet())));
                     case HINT_NOT_SET -> Optional.empty();

@@ -31,10 +31,10 @@ public final class PointsCodec {
                         .addStreams(stream.id())
                         .addStreams(stream.startNanos())
                         .addStreams(stream.timeNanos()));
-        points.places()
-                .forEach(place -> encoded.addPlaces(place.series())
-                        .addPlaces(place.startNanos())
-                        .addPlaces(place.timeNanos()));
+        points.pointKeys()
+                .forEach(pointKey -> encoded.addPlaces(pointKey.seriesHash())
+                        .addPlaces(pointKey.startNanos())
+                        .addPlaces(pointKey.timeNanos()));
         return encoded.build();
     }
 
@@ -52,16 +52,16 @@ public final class PointsCodec {
                     points.getStreams(i + 2),
                     points.getStreams(i + 3)));
         }
-        List<DataPointKey> places = new ArrayList<>();
+        List<DataPointKey> pointKeys = new ArrayList<>();
         for (int i = 0; i + NUMBERS_PER_PLACE <= points.getPlacesCount(); i += NUMBERS_PER_PLACE) {
-            places.add(new DataPointKey(points.getPlaces(i), points.getPlaces(i + 1), points.getPlaces(i + 2)));
+            pointKeys.add(new DataPointKey(points.getPlaces(i), points.getPlaces(i + 1), points.getPlaces(i + 2)));
         }
         try {
             return new Command.Points(
                     FamilyCodec.decode(points.getFamily()),
                     ExportedFamily.Temporality.valueOf(points.getTemporality().name()),
                     streams,
-                    places);
+                    pointKeys);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -83,12 +83,12 @@ public final class PointsCodec {
                 .setKeyByTime(process.keys().byTime())
                 .setPreviousKey(process.keys().previous())
                 .setKeyByName(process.keys().byName())
-                .setResource(process.resource())
-                .addAllAttributes(process.attributes())
-                .setName(process.name())
+                .setResource(process.resourceHash())
+                .addAllAttributes(process.attributeHashes())
+                .setName(process.nameHash())
                 .setHost(process.host())
-                .setParent(process.parent())
-                .setContent(process.content())
+                .setParent(process.parentPidHash())
+                .setContent(process.contentHash())
                 .setStartNanos(process.startNanos())
                 .setTimeNanos(process.timeNanos())
                 .addAllTraits(process.traits().stream().map(Enum::name).toList())
@@ -102,7 +102,7 @@ public final class PointsCodec {
         Set<ExportingProcess.Trait> traits = EnumSet.noneOf(ExportingProcess.Trait.class);
         process.getTraitsList().forEach(name -> traits.add(ExportingProcess.Trait.valueOf(name)));
         return new ExportingProcess(
-                new ExportingProcess.Keys(process.getKeyByTime(), process.getPreviousKey(), process.getKeyByName()),
+                new ExportingProcess.LookupKeys(process.getKeyByTime(), process.getPreviousKey(), process.getKeyByName()),
                 process.getResource(),
                 process.getAttributesList(),
                 process.getName(),

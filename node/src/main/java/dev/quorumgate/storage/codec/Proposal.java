@@ -44,8 +44,8 @@ public final class Proposal {
     }
 
     /** Returns the entry's approximate size once a node has decompressed it to apply it. */
-    public int unpackedBytes() {
-        return Math.max(entry.length, CommandCodec.unpackedBytes(entry));
+    public int uncompressedBytes() {
+        return Math.max(entry.length, CommandCodec.readUncompressedSize(entry));
     }
 
     public byte[] entry() {

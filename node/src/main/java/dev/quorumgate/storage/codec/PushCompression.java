@@ -24,26 +24,26 @@ final class PushCompression {
     private static final int BUFFER_BYTES = 32 << 10;
 
     /** An upper bound on DEFLATE's compression ratio, used to detect corrupt lengths. */
-    private static final long RATIO_MAX = 1040;
+    private static final long COMPRESSION_RATIO_MAX = 1040;
 
     private PushCompression() {}
 
     /** Returns a copy of the command in which the families of each push are compressed. */
-    static Command pack(Command command) {
-        Command.Builder packed = command.toBuilder();
+    static Command compress(Command command) {
+        Command.Builder compressed = command.toBuilder();
         if (command.hasPush()) {
-            pack(packed.getPushBuilder());
+            compress(compressed.getPushBuilder());
         } else if (command.hasPushGroups()) {
-            packed.getPushGroupsBuilder().getPushesBuilderList().forEach(PushCompression::pack);
+            compressed.getPushGroupsBuilder().getPushesBuilderList().forEach(PushCompression::compress);
         }
-        return packed.build();
+        return compressed.build();
     }
 
-    private static void pack(Push.Builder push) {
-        ByteString.Output packed = ByteString.newOutput();
+    private static void compress(Push.Builder push) {
+        ByteString.Output compressed = ByteString.newOutput();
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try (DataOutputStream out = new DataOutputStream(
-                new BufferedOutputStream(new DeflaterOutputStream(packed, deflater, BUFFER_BYTES), BUFFER_BYTES))) {
+                new BufferedOutputStream(new DeflaterOutputStream(compressed, deflater, BUFFER_BYTES), BUFFER_BYTES))) {
             for (ByteString family : push.getFamiliesList()) {
                 out.writeInt(family.size());
                 family.writeTo(out);
@@ -53,18 +53,18 @@ final class PushCompression {
         } finally {
             deflater.end();
         }
-        push.clearFamilies().setPackedFamilies(packed.toByteString());
+        push.clearFamilies().setPackedFamilies(compressed.toByteString());
     }
 
     /** Decompresses and decodes one family at a time, so that the push is never in memory twice. */
-    static List<MetricFamily> unpack(ByteString packed) throws IOException {
+    static List<MetricFamily> decompress(ByteString compressed) throws IOException {
         List<MetricFamily> families = new ArrayList<>();
         try (DataInputStream in = new DataInputStream(
-                new BufferedInputStream(new InflaterInputStream(packed.newInput()), BUFFER_BYTES))) {
+                new BufferedInputStream(new InflaterInputStream(compressed.newInput()), BUFFER_BYTES))) {
             for (in.mark(1); in.read() >= 0; in.mark(1)) {
                 in.reset();
                 int length = in.readInt();
-                if (length < 0 || length > RATIO_MAX * packed.size()) {
+                if (length < 0 || length > COMPRESSION_RATIO_MAX * compressed.size()) {
                     throw new IOException("it has the length " + length);
                 }
                 byte[] family = new byte[length];

@@ -50,16 +50,16 @@ public final class RulesCodec {
     private static void encode(Rule rule, dev.quorumgate.proto.log.Rules.Rule.Builder encoded) {
         encoded.addAllMatchers(SelectorCodec.encode(rule.selector()));
         rule.expiry()
-                .ifPresent(expiry -> encoded.setExpireAfterNanos(expiry.after().toNanos())
+                .ifPresent(expiry -> encoded.setExpireAfterNanos(expiry.ttl().toNanos())
                         .setKeepPushTimeNanos(expiry.keepPushTime().toNanos()));
         rule.seriesExpiry().map(Duration::toNanos).ifPresent(encoded::setExpireSeriesAfterNanos);
-        rule.timing()
+        rule.schedule()
                 .filter(ScheduleSpec::hasCron)
-                .ifPresent(timing -> encoded.setSchedule(timing.cron()).setTimezone(timing.zone()));
-        rule.timing()
-                .filter(timing -> !timing.hasCron())
-                .ifPresent(timing ->
-                        encoded.setExpectedEveryNanos(timing.interval().toNanos()));
+                .ifPresent(schedule -> encoded.setSchedule(schedule.cron()).setTimezone(schedule.zone()));
+        rule.schedule()
+                .filter(schedule -> !schedule.hasCron())
+                .ifPresent(schedule ->
+                        encoded.setExpectedEveryNanos(schedule.interval().toNanos()));
         rule.grace().map(Duration::toNanos).ifPresent(encoded::setGraceNanos);
         rule.eachGroup().ifPresent(encoded::setEachGroup);
         rule.failedWhen()
@@ -74,15 +74,15 @@ public final class RulesCodec {
         rule.failAfter().ifPresent(encoded::setFailAfter);
         rule.lastSuccess().ifPresent(encoded::setLastSuccess);
         rule.labels().ifPresent(labels -> {
-            var all = encoded.getLabelsBuilder();
-            labels.forEach(label -> all.addLabelsBuilder().setName(label.name()).setValue(label.value()));
+            var labelsBuilder = encoded.getLabelsBuilder();
+            labels.forEach(label -> labelsBuilder.addLabelsBuilder().setName(label.name()).setValue(label.value()));
         });
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
                     .setMaxSeries(rule.limits().series());
         }
         rule.aggregation().ifPresent(aggregation -> {
-            encoded.setAggregate(aggregation.isOn()).addAllDropLabels(aggregation.droppedLabels());
+            encoded.setAggregate(aggregation.isEnabled()).addAllDropLabels(aggregation.droppedLabels());
             aggregation.gauges().forEach((name, mode) -> encoded.putGauges(name, mode.name()));
         });
     }
@@ -98,14 +98,14 @@ public final class RulesCodec {
             for (var rule : encoded.getRulesList()) {
                 rules.add(decode(rule));
             }
-            List<Grant> access = new ArrayList<>();
+            List<Grant> grants = new ArrayList<>();
             for (var grant : encoded.getAccessList()) {
-                access.add(new Grant(
+                grants.add(new Grant(
                         grant.getUser(),
                         SelectorCodec.decode(grant.getMatchersList()),
                         grant.getRightsList().stream().map(Permission::valueOf).toList()));
             }
-            return new Rules(encoded.getText(), rules, access);
+            return new Rules(encoded.getText(), rules, grants);
         } catch (InvalidSelectorException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -113,19 +113,19 @@ public final class RulesCodec {
 
     /** Returns the lowest log format that supports every setting in the rules. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
-        if (uses(encoded, GaugeMode.SUM_RECENT)) {
+        if (usesGaugeMode(encoded, GaugeMode.SUM_RECENT)) {
             return LogFormat.RECENT_SUMS;
         }
-        if (uses(encoded, GaugeMode.LAST_RUN)) {
+        if (usesGaugeMode(encoded, GaugeMode.LAST_RUN)) {
             return LogFormat.PROCESS_GAUGES;
         }
-        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels()) || uses(encoded, GaugeMode.REPLACE)) {
+        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels()) || usesGaugeMode(encoded, GaugeMode.REPLACE)) {
             return LogFormat.CHECKS;
         }
         if (encoded.getRulesList().stream().anyMatch(RulesCodec::needsFormat8)) {
             return LogFormat.FITTING_KEYS;
         }
-        boolean isBeyondRules = encoded.getRulesList().stream()
+        boolean needsFormat7 = encoded.getRulesList().stream()
                 .anyMatch(rule -> rule.hasExpireSeriesAfterNanos()
                         || (rule.hasExpectedEveryNanos() && rule.getExpectedEveryNanos() == 0)
                         || !rule.getSchedule().isEmpty()
@@ -135,10 +135,10 @@ public final class RulesCodec {
                         || rule.hasResourceLabels()
                         || rule.getDropLabelsCount() > 0
                         || rule.getGaugesMap().keySet().stream().anyMatch(Aggregation::isPattern));
-        return isBeyondRules ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
+        return needsFormat7 ? LogFormat.BOUNDED_WORK : LogFormat.RULES;
     }
 
-    private static boolean uses(dev.quorumgate.proto.log.Rules encoded, GaugeMode mode) {
+    private static boolean usesGaugeMode(dev.quorumgate.proto.log.Rules encoded, GaugeMode mode) {
         return encoded.getRulesList().stream()
                 .anyMatch(rule -> rule.getGaugesMap().containsValue(mode.name()));
     }
@@ -155,12 +155,12 @@ public final class RulesCodec {
     }
 
     public static dev.quorumgate.proto.log.JobSettings encodeSettings(JobSettings settings) {
-        var encoded = dev.quorumgate.proto.log.JobSettings.newBuilder().setWithdraws(settings.withdraws());
-        settings.timing()
-                .ifPresent(timing -> encoded.setExpectedEveryNanos(
-                                timing.interval().toNanos())
-                        .setSchedule(timing.cron())
-                        .setTimezone(timing.zone()));
+        var encoded = dev.quorumgate.proto.log.JobSettings.newBuilder().setWithdraws(settings.clearsEarlier());
+        settings.schedule()
+                .ifPresent(schedule -> encoded.setExpectedEveryNanos(
+                                schedule.interval().toNanos())
+                        .setSchedule(schedule.cron())
+                        .setTimezone(schedule.zone()));
         settings.grace().map(Duration::toNanos).ifPresent(encoded::setGraceNanos);
         settings.maxDuration().map(Duration::toNanos).ifPresent(encoded::setMaxDurationNanos);
         settings.failAfter().ifPresent(encoded::setFailAfter);
@@ -171,21 +171,21 @@ public final class RulesCodec {
     public static JobSettings decodeSettings(dev.quorumgate.proto.log.JobSettings settings) {
         return new JobSettings(
                 settings.getWithdraws(),
-                optional(
+                optionalIf(
                         settings.hasExpectedEveryNanos(),
                         new ScheduleSpec(
                                 Duration.ofNanos(settings.getExpectedEveryNanos()),
                                 settings.getSchedule(),
                                 settings.getTimezone())),
-                optional(settings.hasGraceNanos(), Duration.ofNanos(settings.getGraceNanos())),
-                optional(settings.hasMaxDurationNanos(), Duration.ofNanos(settings.getMaxDurationNanos())),
-                optional(settings.hasFailAfter(), settings.getFailAfter()),
-                optional(
+                optionalIf(settings.hasGraceNanos(), Duration.ofNanos(settings.getGraceNanos())),
+                optionalIf(settings.hasMaxDurationNanos(), Duration.ofNanos(settings.getMaxDurationNanos())),
+                optionalIf(settings.hasFailAfter(), settings.getFailAfter()),
+                optionalIf(
                         settings.hasRunLabels(),
                         List.copyOf(settings.getRunLabels().getNamesList())));
     }
 
-    private static <T> Optional<T> optional(boolean isPresent, T value) {
+    private static <T> Optional<T> optionalIf(boolean isPresent, T value) {
         return isPresent ? Optional.of(value) : Optional.empty();
     }
 
@@ -198,43 +198,43 @@ public final class RulesCodec {
         }
         return new Rule(
                 SelectorCodec.decode(rule.getMatchersList()),
-                optional(
+                optionalIf(
                         rule.hasExpireAfterNanos(),
                         new Rule.Expiry(
                                 Duration.ofNanos(rule.getExpireAfterNanos()),
                                 Duration.ofNanos(rule.getKeepPushTimeNanos()))),
-                optional(rule.hasExpireSeriesAfterNanos(), Duration.ofNanos(rule.getExpireSeriesAfterNanos())),
-                timing(rule),
-                optional(rule.hasGraceNanos(), Duration.ofNanos(rule.getGraceNanos())),
-                optional(rule.hasEachGroup(), rule.getEachGroup()),
-                optional(rule.hasFailedWhen(), List.copyOf(conditions)),
+                optionalIf(rule.hasExpireSeriesAfterNanos(), Duration.ofNanos(rule.getExpireSeriesAfterNanos())),
+                decodeSchedule(rule),
+                optionalIf(rule.hasGraceNanos(), Duration.ofNanos(rule.getGraceNanos())),
+                optionalIf(rule.hasEachGroup(), rule.getEachGroup()),
+                optionalIf(rule.hasFailedWhen(), List.copyOf(conditions)),
                 new StoreLimits(
                         rule.hasMaxGroups() ? rule.getMaxGroups() : StoreLimits.NONE,
                         rule.hasMaxSeries() ? rule.getMaxSeries() : StoreLimits.NONE),
-                optional(
+                optionalIf(
                         rule.hasAggregate(),
                         new Aggregation(rule.getAggregate(), gauges, Set.copyOf(rule.getDropLabelsList()))),
-                optional(
+                optionalIf(
                         rule.hasResourceLabels(),
                         List.copyOf(rule.getResourceLabels().getNamesList())),
-                optional(rule.hasLevels(), List.copyOf(rule.getLevels().getNamesList())),
-                optional(rule.hasMaxDurationNanos(), Duration.ofNanos(rule.getMaxDurationNanos())),
-                optional(rule.hasFailAfter(), rule.getFailAfter()),
-                optional(rule.hasLastSuccess(), rule.getLastSuccess()),
-                optional(
+                optionalIf(rule.hasLevels(), List.copyOf(rule.getLevels().getNamesList())),
+                optionalIf(rule.hasMaxDurationNanos(), Duration.ofNanos(rule.getMaxDurationNanos())),
+                optionalIf(rule.hasFailAfter(), rule.getFailAfter()),
+                optionalIf(rule.hasLastSuccess(), rule.getLastSuccess()),
+                optionalIf(
                         rule.hasLabels(),
                         rule.getLabels().getLabelsList().stream()
                                 .map(label -> new Label(label.getName(), label.getValue()))
                                 .toList()),
-                optional(rule.hasRunLabels(), List.copyOf(rule.getRunLabels().getNamesList())));
+                optionalIf(rule.hasRunLabels(), List.copyOf(rule.getRunLabels().getNamesList())));
     }
 
-    private static Optional<ScheduleSpec> timing(dev.quorumgate.proto.log.Rules.Rule rule) {
+    private static Optional<ScheduleSpec> decodeSchedule(dev.quorumgate.proto.log.Rules.Rule rule) {
         if (!rule.getSchedule().isEmpty()) {
-            return Optional.of(ScheduleSpec.by(rule.getSchedule(), rule.getTimezone()));
+            return Optional.of(ScheduleSpec.ofCron(rule.getSchedule(), rule.getTimezone()));
         }
         return rule.hasExpectedEveryNanos()
-                ? Optional.of(ScheduleSpec.every(Duration.ofNanos(rule.getExpectedEveryNanos())))
+                ? Optional.of(ScheduleSpec.ofInterval(Duration.ofNanos(rule.getExpectedEveryNanos())))
                 : Optional.empty();
     }
 
@@ -243,7 +243,7 @@ public final class RulesCodec {
                 .setMetric(condition.metric())
                 .addAllMatchers(SelectorCodec.encode(condition.labels()))
                 .setComparison(condition.comparison().name())
-                .setNumber(condition.number())
+                .setNumber(condition.threshold())
                 .setText(condition.text())
                 .build();
     }

@@ -29,11 +29,11 @@ public final class SelectorCodec {
     public static GroupSelector decode(List<dev.quorumgate.proto.log.LabelMatcher> encoded)
             throws InvalidSelectorException {
         List<LabelMatcher> matchers = new ArrayList<>();
-        for (var each : encoded) {
+        for (var matcher : encoded) {
             matchers.add(LabelMatcher.of(
-                    each.getName(),
-                    LabelMatcher.Operator.valueOf(each.getOperator().name()),
-                    each.getValue()));
+                    matcher.getName(),
+                    LabelMatcher.Operator.valueOf(matcher.getOperator().name()),
+                    matcher.getValue()));
         }
         return GroupSelector.of(matchers);
     }

@@ -14,21 +14,21 @@ public final class BootstrapIds {
      *
      * @param members the member list in canonical form
      */
-    public static String ofList(String members) {
-        return uuid("quorumgate cluster of " + members);
+    public static String deriveHandshakeId(String members) {
+        return nameBasedUuid("quorumgate cluster of " + members);
     }
 
     /**
      * Returns the ID of a new cluster. The ID depends on every member's data directory, so a directory from an earlier
      * cluster with the same members cannot participate.
      *
-     * @param directories each member's data directory ID (incarnation), by member name
+     * @param directoryIds each member's data directory ID (incarnation), by member name
      */
-    public static String ofDirectories(String members, SortedMap<String, String> directories) {
-        return uuid("quorumgate cluster of " + members + " with folders " + directories);
+    public static String deriveClusterId(String members, SortedMap<String, String> directoryIds) {
+        return nameBasedUuid("quorumgate cluster of " + members + " with folders " + directoryIds);
     }
 
-    private static String uuid(String name) {
+    private static String nameBasedUuid(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 }

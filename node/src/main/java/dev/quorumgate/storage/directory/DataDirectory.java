@@ -33,9 +33,9 @@ import java.util.stream.Stream;
 public final class DataDirectory implements Closeable {
 
     /** Appended to the process ID in the lock file during shutdown. */
-    private static final String STOPPING = " stopping";
+    private static final String STOPPING_SUFFIX = " stopping";
 
-    private static final long CHECK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final Path path;
     private final FileChannel lock;
@@ -51,7 +51,7 @@ public final class DataDirectory implements Closeable {
      * @throws IOException if the directory is in use or not writable; the message suggests a remedy
      */
     public static DataDirectory open(Path path) throws IOException {
-        return openUnlessInUse(path).orElseThrow(() -> inUse(path));
+        return openUnlessInUse(path).orElseThrow(() -> directoryInUseError(path));
     }
 
     /**
@@ -60,28 +60,28 @@ public final class DataDirectory implements Closeable {
      *
      * @param progress receives one message if this call has to wait
      */
-    public static DataDirectory openAfterStop(Path path, Duration timeout, Consumer<String> progress)
+    public static DataDirectory openAfterShutdown(Path path, Duration timeout, Consumer<String> progress)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Optional<DataDirectory> directory = openUnlessInUse(path);
-        if (directory.isEmpty() && isHolderStopping(path)) {
-            progress.accept("waiting for process " + holder(path) + " to stop; it uses data directory '" + path + "'");
+        if (directory.isEmpty() && isLockHolderStopping(path)) {
+            progress.accept("waiting for process " + readLockHolderPid(path) + " to stop; it uses data directory '" + path + "'");
         }
-        while (directory.isEmpty() && isHolderStopping(path) && System.nanoTime() - begun < timeout.toNanos()) {
-            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+        while (directory.isEmpty() && isLockHolderStopping(path) && System.nanoTime() - startNanos < timeout.toNanos()) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             directory = openUnlessInUse(path);
         }
-        return directory.orElseThrow(() -> inUse(path));
+        return directory.orElseThrow(() -> directoryInUseError(path));
     }
 
     /**
-     * Opens the directory like {@link #openAfterStop}, but returns empty and creates nothing if no node has ever opened
+     * Opens the directory like {@link #openAfterShutdown}, but returns empty and creates nothing if no node has ever opened
      * it.
      */
     public static Optional<DataDirectory> openIfUsedBefore(Path path, Duration timeout)
             throws IOException, InterruptedException {
-        return Files.exists(DataLayout.lock(path))
-                ? Optional.of(openAfterStop(path, timeout, waiting -> {}))
+        return Files.exists(DataLayout.lockFile(path))
+                ? Optional.of(openAfterShutdown(path, timeout, message -> {}))
                 : Optional.empty();
     }
 
@@ -96,17 +96,17 @@ public final class DataDirectory implements Closeable {
             existing = existing.getParent();
         }
         if (!Files.isDirectory(existing)) {
-            throw unusable(path, new NotDirectoryException(existing.toString()));
+            throw unusableDirectoryError(path, new NotDirectoryException(existing.toString()));
         }
         try {
             existing.getFileSystem().provider().checkAccess(existing, AccessMode.WRITE);
         } catch (IOException e) {
-            throw unusable(path, e);
+            throw unusableDirectoryError(path, e);
         }
         return existing;
     }
 
-    private static IOException unusable(Path path, IOException cause) {
+    private static IOException unusableDirectoryError(Path path, IOException cause) {
         if (cause instanceof FileAlreadyExistsException || cause instanceof NotDirectoryException) {
             return new IOException(
                     "data directory '" + path + "' is not a directory; choose another --storage.path", cause);
@@ -126,14 +126,14 @@ public final class DataDirectory implements Closeable {
                 cause);
     }
 
-    private static IOException inUse(Path path) {
-        return new IOException("data directory '" + path + "' is in use by process " + holder(path)
+    private static IOException directoryInUseError(Path path) {
+        return new IOException("data directory '" + path + "' is in use by process " + readLockHolderPid(path)
                 + "; stop it, or give this node its own --storage.path");
     }
 
     /** Opens and locks the directory like {@link #open}, but returns empty if the directory is in use. */
     public static Optional<DataDirectory> openUnlessInUse(Path path) throws IOException {
-        FileChannel channel = openLock(path);
+        FileChannel channel = openLockFile(path);
         FileLock lock = null;
         try {
             lock = channel.tryLock();
@@ -145,47 +145,47 @@ public final class DataDirectory implements Closeable {
             return Optional.empty();
         }
         DataDirectory directory = new DataDirectory(path, channel);
-        directory.sign("");
+        directory.writeLockFile("");
         return Optional.of(directory);
     }
 
     /** Records in the lock file that this process is shutting down, so that the next process waits for the lock. */
     public void markStopping() throws IOException {
-        sign(STOPPING);
+        writeLockFile(STOPPING_SUFFIX);
     }
 
-    private void sign(String state) throws IOException {
-        byte[] text = (ProcessHandle.current().pid() + state + "\n").getBytes(StandardCharsets.UTF_8);
+    private void writeLockFile(String suffix) throws IOException {
+        byte[] content = (ProcessHandle.current().pid() + suffix + "\n").getBytes(StandardCharsets.UTF_8);
         // Other processes read the file without the lock, so it must never be empty.
-        lock.write(ByteBuffer.wrap(text), 0);
-        lock.truncate(text.length);
+        lock.write(ByteBuffer.wrap(content), 0);
+        lock.truncate(content.length);
     }
 
     /**
      * Reads a data directory's identity without taking the lock. Returns empty if the identity file is missing or
      * unreadable, or the directory does not belong to a cluster yet.
      */
-    public static Optional<Identity> identityIn(Path path) {
-        Path file = DataLayout.identity(path);
+    public static Optional<Identity> peekIdentity(Path path) {
+        Path file = DataLayout.identityFile(path);
         try {
-            return Optional.of(NodeIdentityFile.parse(readLines(file), file)).filter(Identity::hasCluster);
+            return Optional.of(NodeIdentityFile.parse(readProperties(file), file)).filter(Identity::hasCluster);
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty(); // startup reports a corrupt file when it opens the directory
         }
     }
 
     /** Returns the process ID in the directory's lock file, or "(unknown)" if the file is unreadable. */
-    public static String holder(Path path) {
-        return lockText(path).replace(STOPPING, "");
+    public static String readLockHolderPid(Path path) {
+        return readLockFile(path).replace(STOPPING_SUFFIX, "");
     }
 
-    private static boolean isHolderStopping(Path path) {
-        return lockText(path).endsWith(STOPPING);
+    private static boolean isLockHolderStopping(Path path) {
+        return readLockFile(path).endsWith(STOPPING_SUFFIX);
     }
 
-    private static String lockText(Path path) {
+    private static String readLockFile(Path path) {
         try {
-            return Files.readString(DataLayout.lock(path)).strip();
+            return Files.readString(DataLayout.lockFile(path)).strip();
         } catch (IOException e) {
             return "(unknown)";
         }
@@ -200,17 +200,17 @@ public final class DataDirectory implements Closeable {
      *
      * @throws IOException if there is a Raft log but no identity file, or a member's Raft log is missing
      */
-    public Optional<Identity> identity() throws IOException {
-        Path file = DataLayout.identity(path);
+    public Optional<Identity> readIdentity() throws IOException {
+        Path file = DataLayout.identityFile(path);
         if (!Files.exists(file)) {
-            if (!DataLayout.isLogEmpty(path) && Files.isDirectory(DataLayout.raft(path))) {
+            if (!DataLayout.isLogEmpty(path) && Files.isDirectory(DataLayout.raftDirectory(path))) {
                 throw new IOException("data directory '" + path + "' has a log but no file '" + DataLayout.IDENTITY
                         + "'; put that file back, or use an empty directory");
             }
             return Optional.empty();
         }
-        Identity identity = NodeIdentityFile.parse(readLines(file), file);
-        if (identity.founded() && !Files.isDirectory(DataLayout.raft(path))) {
+        Identity identity = NodeIdentityFile.parse(readProperties(file), file);
+        if (identity.hasParticipated() && !Files.isDirectory(DataLayout.raftDirectory(path))) {
             throw new IOException("data directory '" + path + "' of node '" + identity.node() + "' has lost its log ('"
                     + DataLayout.RAFT + "'); put it back, or remove the member and use an empty directory");
         }
@@ -221,33 +221,33 @@ public final class DataDirectory implements Closeable {
      * Writes the identity file, and creates the Raft directory if the node has become a member. Otherwise, a startup
      * that fails before Ratis creates the Raft directory would look like a lost log.
      */
-    public void mark(Identity identity) throws IOException {
-        if (identity.founded()) {
-            Files.createDirectories(DataLayout.raft(path));
+    public void writeIdentity(Identity identity) throws IOException {
+        if (identity.hasParticipated()) {
+            Files.createDirectories(DataLayout.raftDirectory(path));
         }
-        writeLines(
-                DataLayout.identity(path),
+        writeProperties(
+                DataLayout.identityFile(path),
                 "Whom this data folder belongs to. Do not edit or copy it, and keep it with the folder.",
-                NodeIdentityFile.of(identity));
+                NodeIdentityFile.toProperties(identity));
     }
 
     /** Discards the member list and the pending takeover left by an incomplete bootstrap. */
-    public void forgetFirstStart() throws IOException {
-        Files.deleteIfExists(DataLayout.members(path));
-        new TakeoverMarkerFile(path).cancel();
+    public void clearBootstrapState() throws IOException {
+        Files.deleteIfExists(DataLayout.membersFile(path));
+        new TakeoverMarkerFile(path).markSkipped();
     }
 
     /** Returns the recorded data directory IDs (incarnations) of the other members, by member name. */
-    public Map<String, String> knownMembers() throws IOException {
-        Path file = DataLayout.members(path);
-        return Files.exists(file) ? readLines(file) : Map.of();
+    public Map<String, String> readMemberDirectoryIds() throws IOException {
+        Path file = DataLayout.membersFile(path);
+        return Files.exists(file) ? readProperties(file) : Map.of();
     }
 
     /** Durably records another member's data directory ID (incarnation). */
-    public void rememberMember(String name, String incarnation) throws IOException {
-        Map<String, String> known = new TreeMap<>(knownMembers());
-        if (!incarnation.equals(known.put(name, incarnation))) {
-            writeLines(DataLayout.members(path), "The data folders that this node knows the other members by.", known);
+    public void recordMemberDirectoryId(String name, String incarnation) throws IOException {
+        Map<String, String> directoryIds = new TreeMap<>(readMemberDirectoryIds());
+        if (!incarnation.equals(directoryIds.put(name, incarnation))) {
+            writeProperties(DataLayout.membersFile(path), "The data folders that this node knows the other members by.", directoryIds);
         }
     }
 
@@ -255,8 +255,8 @@ public final class DataDirectory implements Closeable {
      * Returns the command line of the last startup. The result has no flags if the directory is new or was last used by
      * an older version.
      */
-    public ServeCommandLine lastStart() throws IOException {
-        Path file = DataLayout.flags(path);
+    public ServeCommandLine readLastCommandLine() throws IOException {
+        Path file = DataLayout.flagsFile(path);
         return new ServeCommandLine(
                 Files.exists(file)
                         ? Files.readAllLines(file).stream()
@@ -266,12 +266,12 @@ public final class DataDirectory implements Closeable {
     }
 
     /** Writes the current startup's flags to the flags file, for operators. */
-    public void rememberStart(ServeCommandLine start) throws IOException {
-        if (!start.equals(lastStart())) {
-            replace(
-                    DataLayout.flags(path),
+    public void recordCommandLine(ServeCommandLine commandLine) throws IOException {
+        if (!commandLine.equals(readLastCommandLine())) {
+            replaceFile(
+                    DataLayout.flagsFile(path),
                     "# The flags of the last start, for operators and 'quorumgate recover'. The node does not read this file.\n"
-                            + String.join("\n", start.flags()) + "\n");
+                            + String.join("\n", commandLine.flags()) + "\n");
         }
     }
 
@@ -280,17 +280,17 @@ public final class DataDirectory implements Closeable {
         lock.close();
     }
 
-    private static FileChannel openLock(Path path) throws IOException {
+    private static FileChannel openLockFile(Path path) throws IOException {
         try {
             Files.createDirectories(path);
-            makePrivate(path);
+            restrictToOwner(path);
             return FileChannel.open(
-                    DataLayout.lock(path),
+                    DataLayout.lockFile(path),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw unusable(path, e);
+            throw unusableDirectoryError(path, e);
         }
     }
 
@@ -298,10 +298,10 @@ public final class DataDirectory implements Closeable {
      * Restricts the directory to its owner. Leaves it unchanged if it contains other programs' files or has non-default
      * permissions.
      */
-    private static void makePrivate(Path path) {
+    private static void restrictToOwner(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
-                    && content.allMatch(each -> DataLayout.OWN_ENTRIES.contains(String.valueOf(each.getFileName())))) {
+                    && content.allMatch(each -> DataLayout.EXPECTED_ENTRIES.contains(String.valueOf(each.getFileName())))) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException | UnsupportedOperationException e) {
@@ -309,25 +309,25 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    private static Map<String, String> readLines(Path file) throws IOException {
+    private static Map<String, String> readProperties(Path file) throws IOException {
         Map<String, String> values = new TreeMap<>();
         try (Stream<String> lines = Files.lines(file)) {
             lines.filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(line -> {
-                int equals = line.indexOf('=');
-                values.put(line.substring(0, Math.max(0, equals)), line.substring(equals + 1));
+                int separator = line.indexOf('=');
+                values.put(line.substring(0, Math.max(0, separator)), line.substring(separator + 1));
             });
         }
         return values;
     }
 
-    private static void writeLines(Path file, String comment, Map<String, String> values) throws IOException {
+    private static void writeProperties(Path file, String comment, Map<String, String> values) throws IOException {
         StringBuilder text = new StringBuilder("# " + comment + "\n");
         values.forEach(
                 (name, value) -> text.append(name).append('=').append(value).append('\n'));
-        replace(file, text.toString());
+        replaceFile(file, text.toString());
     }
 
-    private static void replace(Path file, String text) throws IOException {
+    private static void replaceFile(Path file, String text) throws IOException {
         DurableFile.replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -339,27 +339,27 @@ public final class DataDirectory implements Closeable {
      * @param incarnation the directory's random ID; a wiped directory gets a new ID
      * @param initialMembers the member list that the cluster was bootstrapped with, in canonical form; empty for a
      *     cluster that started as a single node, and for a node that joined later
-     * @param founded true if the node has participated in the cluster with this directory
-     * @param isUsed true if the Raft term and vote have been written to this directory, and must therefore be present.
+     * @param hasParticipated true if the node has participated in the cluster with this directory
+     * @param hasRaftMetadata true if the Raft term and vote have been written to this directory, and must therefore be present.
      *     Older versions omit this value
      * @param id the node's Raft peer ID
      * @param previousId the node's peer ID before an address change, kept until the node is added at its new address
-     * @param removedBecause when and by which node this member was removed; present only in {@code State.REMOVED}
-     * @param announced the address at which a joining node waits to be added
+     * @param removalReason when and by which node this member was removed; present only in {@code State.REMOVED}
+     * @param announcedAddress the address at which a joining node waits to be added
      */
     public record Identity(
             String node,
             String clusterId,
             String incarnation,
             String initialMembers,
-            boolean founded,
-            boolean isUsed,
+            boolean hasParticipated,
+            boolean hasRaftMetadata,
             Origin origin,
             State state,
             NodeId id,
             Optional<NodeId> previousId,
-            Optional<String> removedBecause,
-            Optional<String> announced) {
+            Optional<String> removalReason,
+            Optional<String> announcedAddress) {
 
         /** How a data directory was created. */
         public enum Origin {
@@ -381,13 +381,13 @@ public final class DataDirectory implements Closeable {
         }
 
         /** Creates the identity of one of a cluster's initial members. */
-        public Identity(String node, String clusterId, String incarnation, String initialMembers, boolean founded) {
+        public Identity(String node, String clusterId, String incarnation, String initialMembers, boolean hasParticipated) {
             this(
                     node,
                     clusterId,
                     incarnation,
                     initialMembers,
-                    founded,
+                    hasParticipated,
                     false,
                     Origin.FOUNDED,
                     State.MEMBER,
@@ -398,7 +398,7 @@ public final class DataDirectory implements Closeable {
         }
 
         /** Returns the identity for a new directory whose node will bootstrap a cluster. */
-        public static Identity fresh(String node, String clusterId, String incarnation, String initialMembers) {
+        public static Identity forBootstrap(String node, String clusterId, String incarnation, String initialMembers) {
             return new Identity(node, clusterId, incarnation, initialMembers, false);
         }
 
@@ -406,89 +406,89 @@ public final class DataDirectory implements Closeable {
          * Returns the identity for a directory that was restored from a backup. The node bootstraps a cluster with the
          * other restored nodes.
          */
-        public static Identity restored(String node, String clusterId, String incarnation, String initialMembers) {
-            Identity fresh = fresh(node, clusterId, incarnation, initialMembers);
-            return fresh.with(Origin.RESTORED, State.MEMBER, fresh.id, Optional.empty());
+        public static Identity forRestore(String node, String clusterId, String incarnation, String initialMembers) {
+            Identity initial = forBootstrap(node, clusterId, incarnation, initialMembers);
+            return initial.withMembership(Origin.RESTORED, State.MEMBER, initial.id, Optional.empty());
         }
 
         /** Returns the identity for an empty directory whose node joins a running cluster. */
-        public static Identity joining(String node, String incarnation, NodeId id, String announced) {
+        public static Identity forJoin(String node, String incarnation, NodeId id, String announcedAddress) {
             return new Identity(node, "", incarnation, "", false)
-                    .with(Origin.JOINED, State.JOINING, id, Optional.empty())
-                    .announcing(announced);
+                    .withMembership(Origin.JOINED, State.JOINING, id, Optional.empty())
+                    .withAnnouncedAddress(announcedAddress);
         }
 
         /**
          * Returns the ID by which nodes recognize each other before their cluster exists. The ID is derived from the
          * member list, or from the backup that the nodes were restored from.
          */
-        public String greetingId() {
+        public String handshakeId() {
             return origin == Origin.FOUNDED && !initialMembers.isEmpty()
-                    ? BootstrapIds.ofList(initialMembers)
+                    ? BootstrapIds.deriveHandshakeId(initialMembers)
                     : clusterId;
         }
 
         /** Returns a copy which records that the directory contains the Raft term and vote. */
-        public Identity used() {
-            return copy(clusterId, founded, true, origin, state, id, previousId, removedBecause, announced);
+        public Identity withRaftMetadata() {
+            return copy(clusterId, hasParticipated, true, origin, state, id, previousId, removalReason, announcedAddress);
         }
 
         /** Returns a copy which records that the node participates in the cluster as a member. */
-        public Identity founding() {
+        public Identity asActiveMember() {
             return copy(
                     clusterId,
                     true,
-                    isUsed,
+                    hasRaftMetadata,
                     origin,
                     State.MEMBER,
                     id,
                     Optional.empty(),
-                    removedBecause,
+                    removalReason,
                     Optional.empty());
         }
 
-        public Identity in(String cluster) {
-            return copy(cluster, founded, isUsed, origin, state, id, previousId, removedBecause, announced);
+        public Identity withClusterId(String newClusterId) {
+            return copy(newClusterId, hasParticipated, hasRaftMetadata, origin, state, id, previousId, removalReason, announcedAddress);
         }
 
         /**
          * Returns a copy for a member that rejoins under a new peer ID after an address change. The copy retains the
          * previous ID.
          */
-        public Identity moving(NodeId newId, String address) {
-            return with(origin, State.JOINING, newId, Optional.of(previousId.orElse(id)))
-                    .announcing(address);
+        public Identity withAddressChange(NodeId newId, String address) {
+            return withMembership(origin, State.JOINING, newId, Optional.of(previousId.orElse(id)))
+                    .withAnnouncedAddress(address);
         }
 
         /**
          * Returns a copy with a new peer ID and address for a node that is still waiting to join. The leader may still
          * know the old ID and address.
          */
-        public Identity waitingElsewhere(NodeId newId, String address) {
-            return with(origin, state, newId, previousId).announcing(address);
+        public Identity withJoinAddress(NodeId newId, String address) {
+            return withMembership(origin, state, newId, previousId).withAnnouncedAddress(address);
         }
 
-        private Identity announcing(String address) {
+        private Identity withAnnouncedAddress(String address) {
             return copy(
-                    clusterId, founded, isUsed, origin, state, id, previousId, removedBecause, Optional.of(address));
+                    clusterId, hasParticipated, hasRaftMetadata, origin, state, id, previousId, removalReason, Optional.of(address));
         }
 
         /** Returns a copy which records that the node was removed from the cluster. */
-        public Identity removed(String because) {
+        public Identity asRemovedMember(String reason) {
             return copy(
                     clusterId,
-                    founded,
-                    isUsed,
+                    hasParticipated,
+                    hasRaftMetadata,
                     origin,
                     State.REMOVED,
                     id,
                     previousId,
-                    Optional.of(because),
+                    Optional.of(reason),
                     Optional.empty());
         }
 
         /** Returns whether the cluster was created with only this node. The cluster may have grown since. */
-        public boolean beganAlone() {
+        public boolean wasCreatedAsSingleNode() {
             return origin != Origin.JOINED && !initialMembers.contains(",");
         }
 
@@ -497,43 +497,43 @@ public final class DataDirectory implements Closeable {
          * different flags.
          */
         public boolean hasCluster() {
-            return founded || isUsed || (isJoining() && !clusterId.isEmpty());
+            return hasParticipated || hasRaftMetadata || (isJoining() && !clusterId.isEmpty());
         }
 
         public boolean isJoining() {
             return state == State.JOINING;
         }
 
-        private Identity with(Origin newOrigin, State newState, NodeId newId, Optional<NodeId> newPreviousId) {
+        private Identity withMembership(Origin newOrigin, State newState, NodeId newId, Optional<NodeId> newPreviousId) {
             return copy(
-                    clusterId, founded, isUsed, newOrigin, newState, newId, newPreviousId, removedBecause, announced);
+                    clusterId, hasParticipated, hasRaftMetadata, newOrigin, newState, newId, newPreviousId, removalReason, announcedAddress);
         }
 
         /**
          * Returns a copy with the given values. The node name, the directory ID and the initial members never change.
          */
         private Identity copy(
-                String cluster,
-                boolean hasFounded,
-                boolean hasVote,
+                String newClusterId,
+                boolean newHasParticipated,
+                boolean newHasRaftMetadata,
                 Origin newOrigin,
                 State newState,
                 NodeId newId,
                 Optional<NodeId> newPreviousId,
-                Optional<String> because,
+                Optional<String> reason,
                 Optional<String> address) {
             return new Identity(
                     node,
-                    cluster,
+                    newClusterId,
                     incarnation,
                     initialMembers,
-                    hasFounded,
-                    hasVote,
+                    newHasParticipated,
+                    newHasRaftMetadata,
                     newOrigin,
                     newState,
                     newId,
                     newPreviousId,
-                    because,
+                    reason,
                     address);
         }
     }

@@ -23,7 +23,7 @@ public final class DataLayout {
      * The directory in the root of a new file system. It can also appear in the Raft directory, which may be on a
      * separate disk.
      */
-    public static final String OF_A_NEW_DISK = "lost+found";
+    public static final String LOST_AND_FOUND = "lost+found";
 
     private static final String LOCK = "lock";
     private static final String MEMBERS = "members";
@@ -36,8 +36,8 @@ public final class DataLayout {
     private static final String RESTORING = "restoring";
 
     /** The file names that may appear in a data directory that no other program uses. */
-    static final Set<String> OWN_ENTRIES =
-            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, OF_A_NEW_DISK, LIVE, PINS, REMOVED);
+    static final Set<String> EXPECTED_ENTRIES =
+            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, LOST_AND_FOUND, LIVE, PINS, REMOVED);
 
     private DataLayout() {}
 
@@ -45,9 +45,9 @@ public final class DataLayout {
      * Returns the files and directories that hold a node's data, except the identity file. The Raft directory comes
      * first.
      */
-    public static List<Path> content(Path storage) {
+    public static List<Path> dataPaths(Path dataDirectory) {
         return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, LIVE, PINS, REMOVED)
-                .map(storage::resolve)
+                .map(dataDirectory::resolve)
                 .toList();
     }
 
@@ -55,9 +55,9 @@ public final class DataLayout {
      * Returns whether a node has used the data directory. A Raft log alone also counts, so that a lost identity file is
      * reported rather than overlooked.
      */
-    public static boolean belongsToANode(Path storage) {
+    public static boolean hasNodeData(Path dataDirectory) {
         try {
-            return Files.exists(identity(storage)) || (Files.exists(raft(storage)) && !isLogEmpty(storage));
+            return Files.exists(identityFile(dataDirectory)) || (Files.exists(raftDirectory(dataDirectory)) && !isLogEmpty(dataDirectory));
         } catch (IOException e) {
             return true; // startup reports the cause when it opens the directory
         }
@@ -67,28 +67,28 @@ public final class DataLayout {
      * Returns whether the Raft directory exists but contains no log, as on a separate log disk or after a crash during
      * the first startup.
      */
-    static boolean isLogEmpty(Path storage) throws IOException {
-        if (Files.isSymbolicLink(raft(storage)) && Files.notExists(raft(storage))) {
+    static boolean isLogEmpty(Path dataDirectory) throws IOException {
+        if (Files.isSymbolicLink(raftDirectory(dataDirectory)) && Files.notExists(raftDirectory(dataDirectory))) {
             throw new IOException(
-                    "'" + raft(storage)
+                    "'" + raftDirectory(dataDirectory)
                             + "' is a link to a directory that does not exist; mount the Raft log disk, or create that directory");
         }
-        return Files.isDirectory(raft(storage))
-                && namesIn(raft(storage), Set.of(OF_A_NEW_DISK, RESTORING)).isEmpty();
+        return Files.isDirectory(raftDirectory(dataDirectory))
+                && listFileNames(raftDirectory(dataDirectory), Set.of(LOST_AND_FOUND, RESTORING)).isEmpty();
     }
 
     /**
      * Returns the sorted names of the entries in an existing data directory that hold node data or belong to other
      * programs.
      */
-    public static List<String> namesWithData(Path storage) throws IOException {
-        return namesIn(storage, isLogEmpty(storage) ? Set.of(LOCK, OF_A_NEW_DISK, RAFT) : Set.of(LOCK, OF_A_NEW_DISK));
+    public static List<String> listDataFileNames(Path dataDirectory) throws IOException {
+        return listFileNames(dataDirectory, isLogEmpty(dataDirectory) ? Set.of(LOCK, LOST_AND_FOUND, RAFT) : Set.of(LOCK, LOST_AND_FOUND));
     }
 
-    private static List<String> namesIn(Path directory, Set<String> except) throws IOException {
+    private static List<String> listFileNames(Path directory, Set<String> excluded) throws IOException {
         try (Stream<Path> content = Files.list(directory)) {
             return content.map(each -> String.valueOf(each.getFileName()))
-                    .filter(name -> !except.contains(name))
+                    .filter(name -> !excluded.contains(name))
                     .sorted()
                     .toList();
         }
@@ -98,80 +98,80 @@ public final class DataLayout {
      * Returns the working directory for a restore. It is on the Raft log's disk, so that the result can be renamed into
      * place.
      */
-    public static Path restoring(Path storage) {
-        return raft(storage).resolve(RESTORING);
+    public static Path restoreWorkDirectory(Path dataDirectory) {
+        return raftDirectory(dataDirectory).resolve(RESTORING);
     }
 
     /** Returns the file that records whether a Pushgateway persistence file was imported. */
-    static Path takeover(Path storage) {
-        return storage.resolve(TAKEOVER);
+    static Path takeoverFile(Path dataDirectory) {
+        return dataDirectory.resolve(TAKEOVER);
     }
 
     /** Returns the file that records the time of this node's last backup. */
-    public static Path lastBackup(Path storage) {
-        return storage.resolve(LAST_BACKUP);
+    public static Path lastBackupFile(Path dataDirectory) {
+        return dataDirectory.resolve(LAST_BACKUP);
     }
 
     /** Returns the file that a running node locks, and that contains its process ID. */
-    static Path lock(Path storage) {
-        return storage.resolve(LOCK);
+    static Path lockFile(Path dataDirectory) {
+        return dataDirectory.resolve(LOCK);
     }
 
     /** Returns the file that records which node and cluster own the data directory. */
-    public static Path identity(Path storage) {
-        return storage.resolve(IDENTITY);
+    public static Path identityFile(Path dataDirectory) {
+        return dataDirectory.resolve(IDENTITY);
     }
 
     /** Returns the file that records the other members' data directory IDs. */
-    static Path members(Path storage) {
-        return storage.resolve(MEMBERS);
+    static Path membersFile(Path dataDirectory) {
+        return dataDirectory.resolve(MEMBERS);
     }
 
     /** Returns the file that records the flags of the last startup. */
-    static Path flags(Path storage) {
-        return storage.resolve(FLAGS);
+    static Path flagsFile(Path dataDirectory) {
+        return dataDirectory.resolve(FLAGS);
     }
 
     /** Returns the Ratis storage directory, which contains the log, the vote, the configuration and the snapshots. */
-    public static Path raft(Path storage) {
-        return storage.resolve(RAFT);
+    public static Path raftDirectory(Path dataDirectory) {
+        return dataDirectory.resolve(RAFT);
     }
 
     /** Returns the Ratis directory for one cluster, which Ratis calls a Raft group. */
-    public static Path group(Path storage, String clusterId) {
-        return raft(storage).resolve(clusterId);
+    public static Path raftGroupDirectory(Path dataDirectory, String clusterId) {
+        return raftDirectory(dataDirectory).resolve(clusterId);
     }
 
     /** Returns the directory that contains a Raft group's snapshots. */
-    public static Path snapshots(Path group) {
-        return group.resolve("sm");
+    public static Path snapshotsDirectory(Path groupDirectory) {
+        return groupDirectory.resolve("sm");
     }
 
     /** Returns the directory in which Ratis keeps a Raft group's log and configuration. */
-    public static Path current(Path group) {
-        return group.resolve("current");
+    public static Path logDirectory(Path groupDirectory) {
+        return groupDirectory.resolve("current");
     }
 
     /** Returns the directory to which Ratis moves a cluster's data after this node is removed from the cluster. */
-    public static Path removed(Path storage) {
-        return storage.resolve(REMOVED);
+    public static Path removedRaftDirectory(Path dataDirectory) {
+        return dataDirectory.resolve(REMOVED);
     }
 
     /**
      * Returns the directory for the snapshot copies that backups in progress read. The copies are obsolete after a
      * restart. They are on the same disk as the snapshots, to allow hard links.
      */
-    public static Path pins(Path storage) {
-        return raft(storage).resolve(PINS);
+    public static Path snapshotPinsDirectory(Path dataDirectory) {
+        return raftDirectory(dataDirectory).resolve(PINS);
     }
 
     /** Returns the directory in which older versions kept snapshot copies for backups. */
-    public static Path formerPins(Path storage) {
-        return storage.resolve(PINS);
+    public static Path legacySnapshotPinsDirectory(Path dataDirectory) {
+        return dataDirectory.resolve(PINS);
     }
 
     /** Returns the directory of the open RocksDB database, which is recreated at every startup. */
-    public static Path live(Path storage) {
-        return storage.resolve(LIVE);
+    public static Path liveStoreDirectory(Path dataDirectory) {
+        return dataDirectory.resolve(LIVE);
     }
 }

@@ -17,21 +17,21 @@ public final class DurableFile {
      * complete old content or the complete new content.
      */
     public static void replace(Path file, byte[] content) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        Files.write(next, content);
-        sync(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        Path tempFile = file.resolveSibling(file.getFileName() + ".next");
+        Files.write(tempFile, content);
+        sync(tempFile);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         sync(file.resolveSibling("."));
     }
 
     /** Recursively syncs a directory and its content to disk. */
-    public static void syncAll(Path directory) throws IOException {
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(directory)) {
-            all = found.toList();
+    public static void syncRecursively(Path directory) throws IOException {
+        List<Path> paths;
+        try (Stream<Path> walk = Files.walk(directory)) {
+            paths = walk.toList();
         }
-        for (Path each : all) {
-            sync(each);
+        for (Path path : paths) {
+            sync(path);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param suffix the random suffix, or empty for a cluster's initial members
  */
 public record NodeId(String name, Optional<String> suffix) implements Comparable<NodeId> {
-    private static final Pattern TEXT = Pattern.compile("([^~]+)(?:~([0-9a-f]{8}))?");
+    private static final Pattern ID_PATTERN = Pattern.compile("([^~]+)(?:~([0-9a-f]{8}))?");
     private static final int SUFFIX_BYTES = 4;
 
     /**
@@ -26,7 +26,7 @@ public record NodeId(String name, Optional<String> suffix) implements Comparable
      * @throws IllegalArgumentException if {@code text} is not a node ID
      */
     public static NodeId of(String text) {
-        Matcher matcher = TEXT.matcher(text);
+        Matcher matcher = ID_PATTERN.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not a node id; expected NAME or NAME~12345678");
         }

@@ -31,21 +31,21 @@ public final class NodeIdentity {
     }
 
     /** Applies a change to the identity, and persists the result before returning. */
-    public synchronized void become(UnaryOperator<DataDirectory.Identity> change) throws IOException {
-        DataDirectory.Identity next = change.apply(identity);
-        if (!next.equals(identity)) {
-            directory.mark(next);
-            identity = next;
+    public synchronized void update(UnaryOperator<DataDirectory.Identity> change) throws IOException {
+        DataDirectory.Identity updated = change.apply(identity);
+        if (!updated.equals(identity)) {
+            directory.writeIdentity(updated);
+            identity = updated;
         }
     }
 
     /** Returns the recorded data directory IDs of the other members, by member name. */
-    public synchronized Map<String, String> knownMembers() throws IOException {
-        return directory.knownMembers();
+    public synchronized Map<String, String> readMemberDirectoryIds() throws IOException {
+        return directory.readMemberDirectoryIds();
     }
 
     /** Durably records another member's data directory ID. */
-    public synchronized void rememberMember(String name, String incarnation) throws IOException {
-        directory.rememberMember(name, incarnation);
+    public synchronized void recordMemberDirectoryId(String name, String incarnation) throws IOException {
+        directory.recordMemberDirectoryId(name, incarnation);
     }
 }

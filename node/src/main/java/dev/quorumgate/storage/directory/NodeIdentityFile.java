@@ -16,83 +16,83 @@ import org.jspecify.annotations.Nullable;
  * initial members. It is still written for them, so that older versions can read the file.
  */
 final class NodeIdentityFile {
-    private static final String FOUNDERS_FORMAT = "1";
-    private static final String FORMAT = "2";
+    private static final String INITIAL_MEMBER_FORMAT = "1";
+    private static final String CURRENT_FORMAT = "2";
 
     /**
      * The property which records that the Raft term and vote have been written. Older versions ignore the property, and
      * drop it when they rewrite the file.
      */
-    private static final String USED = "used";
+    private static final String USED_PROPERTY = "used";
 
     private NodeIdentityFile() {}
 
-    static Identity parse(Map<String, String> lines, Path file) throws IOException {
-        @Nullable String format = lines.get("format");
+    static Identity parse(Map<String, String> properties, Path file) throws IOException {
+        @Nullable String format = properties.get("format");
         if (format == null) {
             throw new IOException(
                     "'" + file
                             + "' is damaged: it has no format version; put back a copy of it, or start with another --storage.path");
         }
-        if (!format.equals(FOUNDERS_FORMAT) && !format.equals(FORMAT)) {
-            throw new IOException("'" + file + "' has format " + format + ", this program reads up to " + FORMAT
+        if (!format.equals(INITIAL_MEMBER_FORMAT) && !format.equals(CURRENT_FORMAT)) {
+            throw new IOException("'" + file + "' has format " + format + ", this program reads up to " + CURRENT_FORMAT
                     + "; upgrade it, the data is intact");
         }
-        Identity founder = new Identity(
-                required(lines, "node", file),
-                required(lines, "cluster", file),
-                required(lines, "incarnation", file),
-                required(lines, "initial-members", file),
-                Boolean.parseBoolean(required(lines, "founded", file)));
-        founder = "true".equals(lines.get(USED)) ? founder.used() : founder;
-        return format.equals(FOUNDERS_FORMAT) ? founder : parseRest(founder, lines, file);
+        Identity base = new Identity(
+                requireProperty(properties, "node", file),
+                requireProperty(properties, "cluster", file),
+                requireProperty(properties, "incarnation", file),
+                requireProperty(properties, "initial-members", file),
+                Boolean.parseBoolean(requireProperty(properties, "founded", file)));
+        base = "true".equals(properties.get(USED_PROPERTY)) ? base.withRaftMetadata() : base;
+        return format.equals(INITIAL_MEMBER_FORMAT) ? base : parseFormat2Fields(base, properties, file);
     }
 
-    private static Identity parseRest(Identity founder, Map<String, String> lines, Path file) throws IOException {
+    private static Identity parseFormat2Fields(Identity base, Map<String, String> properties, Path file) throws IOException {
         return new Identity(
-                founder.node(),
-                founder.clusterId(),
-                founder.incarnation(),
-                founder.initialMembers(),
-                founder.founded(),
-                founder.isUsed(),
-                oneOf(Identity.Origin.values(), "origin", lines, file),
-                oneOf(Identity.State.values(), "state", lines, file),
-                peer(required(lines, "peer", file), file),
-                lines.containsKey("formerly")
-                        ? Optional.of(peer(required(lines, "formerly", file), file))
+                base.node(),
+                base.clusterId(),
+                base.incarnation(),
+                base.initialMembers(),
+                base.hasParticipated(),
+                base.hasRaftMetadata(),
+                parseEnum(Identity.Origin.values(), "origin", properties, file),
+                parseEnum(Identity.State.values(), "state", properties, file),
+                parseNodeId(requireProperty(properties, "peer", file), file),
+                properties.containsKey("formerly")
+                        ? Optional.of(parseNodeId(requireProperty(properties, "formerly", file), file))
                         : Optional.empty(),
-                Optional.ofNullable(lines.get("removed-because")),
-                Optional.ofNullable(lines.get("announced")));
+                Optional.ofNullable(properties.get("removed-because")),
+                Optional.ofNullable(properties.get("announced")));
     }
 
-    static Map<String, String> of(Identity identity) {
-        Map<String, String> lines = new TreeMap<>(Map.of(
-                "format", FOUNDERS_FORMAT,
+    static Map<String, String> toProperties(Identity identity) {
+        Map<String, String> properties = new TreeMap<>(Map.of(
+                "format", INITIAL_MEMBER_FORMAT,
                 "node", identity.node(),
                 "cluster", identity.clusterId(),
                 "incarnation", identity.incarnation(),
                 "initial-members", identity.initialMembers(),
-                "founded", Boolean.toString(identity.founded())));
-        if (identity.isUsed()) {
-            lines.put(USED, Boolean.toString(true));
+                "founded", Boolean.toString(identity.hasParticipated())));
+        if (identity.hasRaftMetadata()) {
+            properties.put(USED_PROPERTY, Boolean.toString(true));
         }
-        boolean isFounder = identity.origin() == Identity.Origin.FOUNDED
+        boolean isInitialMember = identity.origin() == Identity.Origin.FOUNDED
                 && identity.state() == Identity.State.MEMBER
                 && identity.id().toString().equals(identity.node());
-        if (!isFounder) {
-            lines.put("format", FORMAT);
-            lines.put("origin", spelled(identity.origin()));
-            lines.put("state", spelled(identity.state()));
-            lines.put("peer", identity.id().toString());
-            identity.previousId().ifPresent(id -> lines.put("formerly", id.toString()));
-            identity.removedBecause().ifPresent(because -> lines.put("removed-because", because));
-            identity.announced().ifPresent(address -> lines.put("announced", address));
+        if (!isInitialMember) {
+            properties.put("format", CURRENT_FORMAT);
+            properties.put("origin", formatEnum(identity.origin()));
+            properties.put("state", formatEnum(identity.state()));
+            properties.put("peer", identity.id().toString());
+            identity.previousId().ifPresent(id -> properties.put("formerly", id.toString()));
+            identity.removalReason().ifPresent(reason -> properties.put("removed-because", reason));
+            identity.announcedAddress().ifPresent(address -> properties.put("announced", address));
         }
-        return lines;
+        return properties;
     }
 
-    private static NodeId peer(String text, Path file) throws IOException {
+    private static NodeId parseNodeId(String text, Path file) throws IOException {
         try {
             return NodeId.of(text);
         } catch (IllegalArgumentException e) {
@@ -100,24 +100,24 @@ final class NodeIdentityFile {
         }
     }
 
-    private static <E extends Enum<E>> E oneOf(E[] values, String name, Map<String, String> lines, Path file)
+    private static <E extends Enum<E>> E parseEnum(E[] values, String name, Map<String, String> properties, Path file)
             throws IOException {
-        String text = required(lines, name, file);
+        String text = requireProperty(properties, name, file);
         for (E value : values) {
-            if (spelled(value).equals(text)) {
+            if (formatEnum(value).equals(text)) {
                 return value;
             }
         }
         throw new IOException("'" + file + "' is damaged: '" + name + "=" + text + "', expected one of "
-                + Arrays.stream(values).map(NodeIdentityFile::spelled).collect(Collectors.joining(", ")));
+                + Arrays.stream(values).map(NodeIdentityFile::formatEnum).collect(Collectors.joining(", ")));
     }
 
-    private static String spelled(Enum<?> value) {
+    private static String formatEnum(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String required(Map<String, String> lines, String name, Path file) throws IOException {
-        @Nullable String value = lines.get(name);
+    private static String requireProperty(Map<String, String> properties, String name, Path file) throws IOException {
+        @Nullable String value = properties.get(name);
         if (value == null) {
             throw new IOException("'" + file + "' is damaged: it has no line '" + name + "='");
         }

@@ -18,25 +18,25 @@ public record ServeCommandLine(List<String> flags) {
     }
 
     /** Returns a copy in which the flag is added, or replaces the first flag with the same name. */
-    public ServeCommandLine with(String name, String value) {
+    public ServeCommandLine withFlag(String name, String value) {
         String flag = "--" + name + "=" + value;
-        List<String> changed = new ArrayList<>(flags);
-        int at = 0;
-        while (at < changed.size() && !nameOf(changed.get(at)).equals(name)) {
-            at++;
+        List<String> newFlags = new ArrayList<>(flags);
+        int index = 0;
+        while (index < newFlags.size() && !parseFlagName(newFlags.get(index)).equals(name)) {
+            index++;
         }
-        if (at < changed.size()) {
-            changed.set(at, flag);
+        if (index < newFlags.size()) {
+            newFlags.set(index, flag);
         } else {
-            changed.add(flag);
+            newFlags.add(flag);
         }
-        return new ServeCommandLine(changed);
+        return new ServeCommandLine(newFlags);
     }
 
     /** Returns a copy without the named flags. */
-    public ServeCommandLine without(Set<String> names) {
+    public ServeCommandLine withoutFlags(Set<String> names) {
         return new ServeCommandLine(
-                flags.stream().filter(flag -> !names.contains(nameOf(flag))).toList());
+                flags.stream().filter(flag -> !names.contains(parseFlagName(flag))).toList());
     }
 
     @Override
@@ -44,7 +44,7 @@ public record ServeCommandLine(List<String> flags) {
         return "quorumgate serve " + flags.stream().map(ShellQuoting::quote).collect(Collectors.joining(" "));
     }
 
-    private static String nameOf(String flag) {
+    private static String parseFlagName(String flag) {
         return flag.replaceFirst("^--", "").replaceFirst("(?s)=.*", "");
     }
 }

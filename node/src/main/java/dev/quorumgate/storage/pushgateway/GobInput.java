@@ -35,9 +35,9 @@ final class GobInput {
 
     void beginMessage() throws IOException {
         messageEnd = size;
-        long length = unsigned();
+        long length = readUnsigned();
         if (length < 0 || length > size - position) {
-            throw malformed("a part of " + Long.toUnsignedString(length) + " bytes begins, but only "
+            throw malformedInputError("a part of " + Long.toUnsignedString(length) + " bytes begins, but only "
                     + (size - position) + " follow");
         }
         messageEnd = position + length;
@@ -45,7 +45,7 @@ final class GobInput {
 
     void endMessage() throws MalformedException {
         if (position != messageEnd) {
-            throw malformed("a part ends " + (messageEnd - position) + " bytes earlier than its length says");
+            throw malformedInputError("a part ends " + (messageEnd - position) + " bytes earlier than its length says");
         }
     }
 
@@ -53,23 +53,23 @@ final class GobInput {
      * Reads an unsigned integer. A value up to 127 is a single byte. A larger value is big-endian, preceded by its
      * negated byte count.
      */
-    long unsigned() throws IOException {
-        byte first = next();
+    long readUnsigned() throws IOException {
+        byte first = readByte();
         if (first >= 0) {
             return first;
         }
         if (-first > Long.BYTES) {
-            throw malformed("a number has " + -first + " bytes");
+            throw malformedInputError("a number has " + -first + " bytes");
         }
         long value = 0;
         for (int i = 0; i < -first; i++) {
-            value = value << 8 | (next() & 0xFF);
+            value = value << 8 | (readByte() & 0xFF);
         }
         return value;
     }
 
-    long signed() throws IOException {
-        long bits = unsigned();
+    long readSigned() throws IOException {
+        long bits = readUnsigned();
         return (bits & 1) == 0 ? bits >>> 1 : ~(bits >>> 1);
     }
 
@@ -77,10 +77,10 @@ final class GobInput {
      * Reads a byte or element count, and checks that it fits in the current message. Each element occupies at least one
      * byte.
      */
-    long count() throws IOException {
-        long count = unsigned();
+    long readCount() throws IOException {
+        long count = readUnsigned();
         if (count < 0 || count > messageEnd - position) {
-            throw malformed("a length of " + Long.toUnsignedString(count) + " exceeds the remaining "
+            throw malformedInputError("a length of " + Long.toUnsignedString(count) + " exceeds the remaining "
                     + (messageEnd - position) + " bytes");
         }
         return count;
@@ -89,19 +89,19 @@ final class GobInput {
     /**
      * Reads exactly {@code length} bytes.
      *
-     * @param length a length that {@link #count} has validated
+     * @param length a length that {@link #readCount} has validated
      */
-    byte[] bytes(int length) throws IOException {
+    byte[] readBytes(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         position += bytes.length;
         if (bytes.length < length) {
-            throw endsEarly();
+            throw truncatedInputError();
         }
         return bytes;
     }
 
     void skipBytes() throws IOException {
-        long length = count();
+        long length = readCount();
         in.skipNBytes(length);
         position += length;
     }
@@ -110,20 +110,20 @@ final class GobInput {
         return position;
     }
 
-    MalformedException malformed(String what) {
-        return new MalformedException("at byte " + position + ", " + what);
+    MalformedException malformedInputError(String problem) {
+        return new MalformedException("at byte " + position + ", " + problem);
     }
 
-    private byte next() throws IOException {
-        int next = position < messageEnd ? in.read() : -1;
-        if (next < 0) {
-            throw endsEarly();
+    private byte readByte() throws IOException {
+        int value = position < messageEnd ? in.read() : -1;
+        if (value < 0) {
+            throw truncatedInputError();
         }
         position++;
-        return (byte) next;
+        return (byte) value;
     }
 
-    private MalformedException endsEarly() {
-        return malformed("the data ends too early");
+    private MalformedException truncatedInputError() {
+        return malformedInputError("the data ends too early");
     }
 }

@@ -30,21 +30,21 @@ final class GobReader {
 
     sealed interface Type {}
 
-    record MapType(long key, long element) implements Type {}
+    record MapType(long keyType, long elementType) implements Type {}
 
     record StructType(List<Field> fields) implements Type {}
 
     record Field(String name, long type) {}
 
     /** A Go array or slice type. */
-    record ListType(long element) implements Type {}
+    record ListType(long elementType) implements Type {}
 
     /** A Go type with a custom binary encoding, such as {@code time.Time}. */
     record OpaqueType() implements Type {}
 
     /** A callback that consumes one struct field or map entry from the input. */
-    interface Part<T> {
-        void read(T which) throws IOException;
+    interface ValueReader<T> {
+        void read(T descriptor) throws IOException;
     }
 
     private final GobInput in;
@@ -61,41 +61,41 @@ final class GobReader {
     MapType beginMap() throws IOException {
         while (true) {
             in.beginMessage();
-            long id = in.signed();
+            long id = in.readSigned();
             if (id >= 0) {
-                MapType map = type(id, MapType.class);
-                in.unsigned(); // a non-struct value is encoded as a struct's only field
+                MapType map = requireType(id, MapType.class);
+                in.readUnsigned(); // a non-struct value is encoded as a struct's only field
                 return map;
             }
-            define(-id);
+            readTypeDefinition(-id);
             in.endMessage();
         }
     }
 
-    void map(long type, Part<MapType> entry) throws IOException {
-        MapType map = type(type, MapType.class);
-        for (long left = in.count(); left > 0; left--) {
-            entry.read(map);
+    void readMap(long type, ValueReader<MapType> entryReader) throws IOException {
+        MapType map = requireType(type, MapType.class);
+        for (long remaining = in.readCount(); remaining > 0; remaining--) {
+            entryReader.read(map);
         }
     }
 
     /** Reads a struct, invoking the callback for each encoded field. Go omits fields that have their zero value. */
-    void struct(long type, Part<Field> field) throws IOException {
-        List<Field> fields = type(type, StructType.class).fields();
-        numberedFields(fields.size(), number -> field.read(fields.get(number)));
+    void readStruct(long type, ValueReader<Field> fieldReader) throws IOException {
+        List<Field> fields = requireType(type, StructType.class).fields();
+        forEachField(fields.size(), number -> fieldReader.read(fields.get(number)));
     }
 
     boolean hasField(long type, String name) throws IOException {
-        return type(type, StructType.class).fields().stream()
+        return requireType(type, StructType.class).fields().stream()
                 .anyMatch(field -> field.name().equals(name));
     }
 
     /** Reads the length of a string or a custom-encoded value, and leaves the input at the value's first byte. */
-    long length(long type) throws IOException {
+    long readLength(long type) throws IOException {
         if (type != STRING) {
-            type(type, OpaqueType.class);
+            requireType(type, OpaqueType.class);
         }
-        return in.count();
+        return in.readCount();
     }
 
     void skip(long type) throws IOException {
@@ -105,32 +105,32 @@ final class GobReader {
     private void skip(long id, int depth) throws IOException {
         Type type = types.get(id);
         if (depth > DEPTH_MAX) {
-            throw in.malformed("values are nested more than " + DEPTH_MAX + " deep");
+            throw in.malformedInputError("values are nested more than " + DEPTH_MAX + " deep");
         } else if (id == BOOL || id == INT || id == UINT || id == FLOAT) {
-            in.unsigned();
+            in.readUnsigned();
         } else if (id == COMPLEX) {
-            in.unsigned();
-            in.unsigned();
+            in.readUnsigned();
+            in.readUnsigned();
         } else if (id == BYTES || id == STRING || type instanceof OpaqueType) {
             in.skipBytes();
         } else if (type instanceof ListType list) {
-            for (long left = in.count(); left > 0; left--) {
-                skip(list.element(), depth + 1);
+            for (long remaining = in.readCount(); remaining > 0; remaining--) {
+                skip(list.elementType(), depth + 1);
             }
         } else if (type instanceof MapType) {
-            map(id, map -> {
-                skip(map.key(), depth + 1);
-                skip(map.element(), depth + 1);
+            readMap(id, map -> {
+                skip(map.keyType(), depth + 1);
+                skip(map.elementType(), depth + 1);
             });
         } else {
-            struct(id, field -> skip(field.type(), depth + 1));
+            readStruct(id, field -> skip(field.type(), depth + 1));
         }
     }
 
-    private <T extends Type> T type(long id, Class<T> expected) throws IOException {
+    private <T extends Type> T requireType(long id, Class<T> expected) throws IOException {
         Type type = types.get(id);
         if (!expected.isInstance(type)) {
-            throw in.malformed("a value has the unexpected type " + id);
+            throw in.malformedInputError("a value has the unexpected type " + id);
         }
         return expected.cast(type);
     }
@@ -139,23 +139,23 @@ final class GobReader {
      * Reads and registers a type definition. A definition is a struct with one field per kind of type, of which exactly
      * one is set.
      */
-    private void define(long id) throws IOException {
+    private void readTypeDefinition(long id) throws IOException {
         if (types.size() == TYPES_MAX) {
-            throw in.malformed("there are more than " + TYPES_MAX + " types");
+            throw in.malformedInputError("there are more than " + TYPES_MAX + " types");
         }
-        numberedFields(
+        forEachField(
                 7,
                 kind -> types.put(
                         id,
                         switch (kind) {
-                            case 0, 1 -> new ListType(numbersOfDefinition()[0]);
-                            case 2 -> structDefinition();
+                            case 0, 1 -> new ListType(readTypeParameters()[0]);
+                            case 2 -> readStructDefinition();
                             case 3 -> {
-                                long[] keyAndElement = numbersOfDefinition();
+                                long[] keyAndElement = readTypeParameters();
                                 yield new MapType(keyAndElement[0], keyAndElement[1]);
                             }
                             default -> {
-                                numbersOfDefinition();
+                                readTypeParameters();
                                 yield new OpaqueType();
                             }
                         }));
@@ -165,31 +165,31 @@ final class GobReader {
      * Reads a non-struct type definition, and returns the up to two integers that follow its name, such as a map's key
      * and element type IDs.
      */
-    private long[] numbersOfDefinition() throws IOException {
+    private long[] readTypeParameters() throws IOException {
         long[] numbers = new long[2];
-        numberedFields(3, number -> {
+        forEachField(3, number -> {
             if (number == 0) {
-                nameAndType();
+                readNameAndType();
             } else {
-                numbers[number - 1] = in.signed();
+                numbers[number - 1] = in.readSigned();
             }
         });
         return numbers;
     }
 
-    private StructType structDefinition() throws IOException {
+    private StructType readStructDefinition() throws IOException {
         List<Field> fields = new ArrayList<>();
-        numberedFields(2, number -> {
+        forEachField(2, number -> {
             if (number == 0) {
-                nameAndType();
+                readNameAndType();
                 return;
             }
-            long count = in.count();
+            long count = in.readCount();
             if (count > FIELDS_MAX) {
-                throw in.malformed("a type has " + count + " fields");
+                throw in.malformedInputError("a type has " + count + " fields");
             }
             while (fields.size() < count) {
-                fields.add(nameAndType());
+                fields.add(readNameAndType());
             }
         });
         return new StructType(fields);
@@ -198,19 +198,19 @@ final class GobReader {
     /**
      * Reads a name and a type ID. Gob uses this pair both for a struct field and for the header of a type definition.
      */
-    private Field nameAndType() throws IOException {
+    private Field readNameAndType() throws IOException {
         StringBuilder name = new StringBuilder();
         long[] type = {0};
-        numberedFields(2, number -> {
+        forEachField(2, number -> {
             if (number == 1) {
-                type[0] = in.signed();
+                type[0] = in.readSigned();
                 return;
             }
-            long length = in.count();
+            long length = in.readCount();
             if (length > NAME_BYTES_MAX) {
-                throw in.malformed("a type has a name of " + length + " bytes");
+                throw in.malformedInputError("a type has a name of " + length + " bytes");
             }
-            name.append(new String(in.bytes((int) length), StandardCharsets.UTF_8));
+            name.append(new String(in.readBytes((int) length), StandardCharsets.UTF_8));
         });
         return new Field(name.toString(), type[0]);
     }
@@ -219,14 +219,14 @@ final class GobReader {
      * Invokes the callback with the number of each encoded struct field. Field numbers are delta-encoded, and a delta
      * of 0 ends the struct.
      */
-    private void numberedFields(int count, Part<Integer> field) throws IOException {
+    private void forEachField(int count, ValueReader<Integer> fieldReader) throws IOException {
         int number = -1;
-        for (long distance = in.unsigned(); distance != 0; distance = in.unsigned()) {
-            if (distance < 0 || distance >= count - number) {
-                throw in.malformed("a value has more fields than its type");
+        for (long delta = in.readUnsigned(); delta != 0; delta = in.readUnsigned()) {
+            if (delta < 0 || delta >= count - number) {
+                throw in.malformedInputError("a value has more fields than its type");
             }
-            number += (int) distance;
-            field.read(number);
+            number += (int) delta;
+            fieldReader.read(number);
         }
     }
 }

@@ -55,8 +55,8 @@ public final class PersistenceFile implements Closeable {
     private final GobReader gob;
     private final int groupBytesMax;
 
-    private GobReader.@Nullable MapType groups;
-    private long groupsLeft;
+    private GobReader.@Nullable MapType groupMapType;
+    private long remainingGroups;
 
     PersistenceFile(String name, InputStream stream, long size, int groupBytesMax) {
         this.name = name;
@@ -88,13 +88,13 @@ public final class PersistenceFile implements Closeable {
      *
      * @throws IOException if the file is corrupt or not a persistence file, or a group is too large
      */
-    public static long check(Path file, int groupBytesMax) throws IOException {
-        try (PersistenceFile opened = open(file, groupBytesMax)) {
-            long groups = 0;
-            while (opened.next().isPresent()) {
-                groups++;
+    public static long validate(Path file, int groupBytesMax) throws IOException {
+        try (PersistenceFile reader = open(file, groupBytesMax)) {
+            long groupCount = 0;
+            while (reader.next().isPresent()) {
+                groupCount++;
             }
-            return groups;
+            return groupCount;
         }
     }
 
@@ -105,37 +105,37 @@ public final class PersistenceFile implements Closeable {
      */
     public Optional<PushgatewayGroup> next() throws IOException {
         try {
-            if (groups == null && !in.isAtEnd()) {
-                begin();
+            if (groupMapType == null && !in.isAtEnd()) {
+                readHeader();
             }
-            if (groups == null || groupsLeft == 0) {
-                end();
+            if (groupMapType == null || remainingGroups == 0) {
+                requireEndOfFile();
                 return Optional.empty();
             }
-            groupsLeft--;
-            gob.skip(groups.key()); // the map key only repeats the labels
-            return Optional.of(new GroupParts().read(groups.element()));
+            remainingGroups--;
+            gob.skip(groupMapType.keyType()); // the map key only repeats the labels
+            return Optional.of(new GroupParser().read(groupMapType.elementType()));
         } catch (GobInput.MalformedException e) {
-            String kind = groups == null
+            String problem = groupMapType == null
                     ? " is truncated, damaged, or not a Pushgateway persistence file: "
                     : " is damaged: ";
-            throw new IOException(name + kind + e.getMessage(), e);
+            throw new IOException(name + problem + e.getMessage(), e);
         }
     }
 
-    private void begin() throws IOException {
+    private void readHeader() throws IOException {
         GobReader.MapType map = gob.beginMap();
-        if (!gob.hasField(map.element(), "Labels") || !gob.hasField(map.element(), "Metrics")) {
-            throw in.malformed("its values have no labels and metrics");
+        if (!gob.hasField(map.elementType(), "Labels") || !gob.hasField(map.elementType(), "Metrics")) {
+            throw in.malformedInputError("its values have no labels and metrics");
         }
-        groupsLeft = in.count();
-        groups = map;
+        remainingGroups = in.readCount();
+        groupMapType = map;
     }
 
-    private void end() throws IOException {
+    private void requireEndOfFile() throws IOException {
         in.endMessage();
         if (!in.isAtEnd()) {
-            throw in.malformed("more data follows the last group");
+            throw in.malformedInputError("more data follows the last group");
         }
     }
 
@@ -145,55 +145,55 @@ public final class PersistenceFile implements Closeable {
     }
 
     /** Parses one group. Skips unknown fields, which Pushgateway forks add. */
-    private final class GroupParts {
-        private final long begin = in.position();
+    private final class GroupParser {
+        private final long startOffset = in.position();
         private final List<Label> labels = new ArrayList<>();
         private final Map<String, MetricFamily> families = new TreeMap<>();
         private long latestNanos;
 
         PushgatewayGroup read(long type) throws IOException {
-            gob.struct(type, field -> {
+            gob.readStruct(type, field -> {
                 switch (field.name()) {
                     case "Labels" ->
-                        gob.map(field.type(), map -> labels.add(new Label(text(map.key()), text(map.element()))));
-                    case "Metrics" -> gob.map(field.type(), this::readFamily);
+                        gob.readMap(field.type(), map -> labels.add(new Label(readString(map.keyType()), readString(map.elementType()))));
+                    case "Metrics" -> gob.readMap(field.type(), this::readFamily);
                     default -> gob.skip(field.type());
                 }
             });
             // Prefer the time gauges, because scrapes exposed their values. Early Pushgateway versions lack them.
-            long pushedAtNanos = takeTime(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
-            long failedAtNanos = takeTime(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
+            long pushedAtNanos = removeTimeGauge(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
+            long failedAtNanos = removeTimeGauge(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
             try {
                 return new PushgatewayGroup(
                         GroupingKey.of(labels), List.copyOf(families.values()), pushedAtNanos, failedAtNanos);
             } catch (IllegalArgumentException e) {
-                throw in.malformed(Utf16.cut(String.valueOf(e.getMessage()), 200));
+                throw in.malformedInputError(Utf16.truncate(String.valueOf(e.getMessage()), 200));
             }
         }
 
         private void readFamily(GobReader.MapType map) throws IOException {
-            String name = text(map.key());
-            gob.struct(map.element(), field -> {
+            String name = readString(map.keyType());
+            gob.readStruct(map.elementType(), field -> {
                 switch (field.name()) {
-                    case "Timestamp" -> latestNanos = Math.max(latestNanos, nanosOf(bytes(field.type())));
-                    case "GobbableMetricFamily" -> families.put(name, familyOf(name, bytes(field.type())));
+                    case "Timestamp" -> latestNanos = Math.max(latestNanos, parseTimeNanos(readBytes(field.type())));
+                    case "GobbableMetricFamily" -> families.put(name, parseFamily(name, readBytes(field.type())));
                     default -> gob.skip(field.type());
                 }
             });
             if (!families.containsKey(name)) {
-                throw in.malformed(describe(name) + " has no protobuf message");
+                throw in.malformedInputError(describeFamily(name) + " has no protobuf message");
             }
         }
 
-        private MetricFamily familyOf(String name, byte[] message) throws IOException {
+        private MetricFamily parseFamily(String name, byte[] message) throws IOException {
             MetricFamily family;
             try {
                 family = MetricFamily.parseFrom(message);
             } catch (InvalidProtocolBufferException e) {
-                throw in.malformed(describe(name) + " is not a valid protobuf message");
+                throw in.malformedInputError(describeFamily(name) + " is not a valid protobuf message");
             }
             if (!family.getName().equals(name)) {
-                throw in.malformed(describe(name) + " has a message with another name");
+                throw in.malformedInputError(describeFamily(name) + " has a message with another name");
             }
             return family;
         }
@@ -202,40 +202,40 @@ public final class PersistenceFile implements Closeable {
          * Converts the binary form of Go's {@code time.Time} (version, seconds, nanoseconds, time zone) to Unix
          * nanoseconds.
          */
-        private long nanosOf(byte[] time) throws IOException {
+        private long parseTimeNanos(byte[] time) throws IOException {
             if (time.length < TIME_BYTES_MIN) {
-                throw in.malformed("a time has only " + time.length + " bytes");
+                throw in.malformedInputError("a time has only " + time.length + " bytes");
             }
-            ByteBuffer parts = ByteBuffer.wrap(time);
-            return TimeUnit.SECONDS.toNanos(parts.getLong(1) - SECONDS_BEFORE_UNIX) + parts.getInt(1 + Long.BYTES);
+            ByteBuffer buffer = ByteBuffer.wrap(time);
+            return TimeUnit.SECONDS.toNanos(buffer.getLong(1) - SECONDS_BEFORE_UNIX) + buffer.getInt(1 + Long.BYTES);
         }
 
-        private Optional<Long> takeTime(String name) {
+        private Optional<Long> removeTimeGauge(String name) {
             return Optional.ofNullable(families.remove(name))
                     .filter(family -> family.getMetricCount() > 0)
-                    .map(family -> PushgatewayGroup.nanosOf(
+                    .map(family -> PushgatewayGroup.secondsToNanos(
                             family.getMetric(0).getGauge().getValue()));
         }
 
-        private String text(long type) throws IOException {
-            return new String(bytes(type), StandardCharsets.UTF_8);
+        private String readString(long type) throws IOException {
+            return new String(readBytes(type), StandardCharsets.UTF_8);
         }
 
-        private byte[] bytes(long type) throws IOException {
-            long length = gob.length(type);
-            if (in.position() - begin + length > groupBytesMax) {
-                throw new GroupTooLargeException("the group " + shownLabels() + " in " + name + " has more than "
-                        + ByteCount.text(groupBytesMax));
+        private byte[] readBytes(long type) throws IOException {
+            long length = gob.readLength(type);
+            if (in.position() - startOffset + length > groupBytesMax) {
+                throw new GroupTooLargeException("the group " + formatLabels() + " in " + name + " has more than "
+                        + ByteCount.format(groupBytesMax));
             }
-            return in.bytes((int) length);
+            return in.readBytes((int) length);
         }
 
-        private String describe(String family) {
-            return "the metric " + GoQuote.quote(Utf16.cut(family, 100)) + " of the group " + shownLabels();
+        private String describeFamily(String family) {
+            return "the metric " + GoQuote.quote(Utf16.truncate(family, 100)) + " of the group " + formatLabels();
         }
 
-        private String shownLabels() {
-            return Utf16.cut(Label.format(labels), 200);
+        private String formatLabels() {
+            return Utf16.truncate(Label.format(labels), 200);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.DoubleStream;
  * @param failedAtNanos the time of the last rejected push in Unix nanoseconds, or 0 if there was none
  */
 public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, long pushedAtNanos, long failedAtNanos) {
-    /** The content type of {@link #body}. */
+    /** The content type of {@link #toPushBody}. */
     public static final String CONTENT_TYPE =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
@@ -30,7 +30,7 @@ public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, lon
      * Converts seconds to nanoseconds, choosing a value that converts back to exactly the same seconds if possible.
      * Plain multiplication does not always round-trip, because both conversions round.
      */
-    public static long nanosOf(double seconds) {
+    public static long secondsToNanos(double seconds) {
         double nanos = seconds * NANOS_PER_SECOND;
         return (long) DoubleStream.of(nanos, Math.nextUp(nanos), Math.nextDown(nanos))
                 .filter(each -> each / NANOS_PER_SECOND == seconds)
@@ -43,16 +43,16 @@ public record PushgatewayGroup(GroupingKey key, List<MetricFamily> families, lon
         return pushedAtNanos != 0 || !families.isEmpty();
     }
 
-    public int series() {
+    public int seriesCount() {
         return families.stream().mapToInt(MetricFamily::getMetricCount).sum();
     }
 
-    public PushgatewayGroup with(List<MetricFamily> other) {
-        return new PushgatewayGroup(key, other, pushedAtNanos, failedAtNanos);
+    public PushgatewayGroup withFamilies(List<MetricFamily> newFamilies) {
+        return new PushgatewayGroup(key, newFamilies, pushedAtNanos, failedAtNanos);
     }
 
     /** Returns the body of a push that creates this group. */
-    public ByteString body() {
+    public ByteString toPushBody() {
         ByteString.Output out = ByteString.newOutput();
         try {
             for (MetricFamily family : families) {

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 final class BacklogRecords {
     private BacklogRecords() {}
 
-    static byte[] backlog(Backlog backlog) {
+    static byte[] encodeBacklog(Backlog backlog) {
         BacklogRecord.Builder record = BacklogRecord.newBuilder();
         for (Backlog.Deletion deletion : backlog.deletions()) {
             record.addDeletionsBuilder()
@@ -27,22 +27,22 @@ final class BacklogRecords {
                             .map(each -> encode(each))
                             .toList())
                     .setSeenSequence(deletion.seenSequence())
-                    .setNextKey(ByteString.copyFrom(deletion.next().encoded()))
-                    .setSoFar(encode(deletion.soFar()));
+                    .setNextKey(ByteString.copyFrom(deletion.nextKey().encoded()))
+                    .setSoFar(encode(deletion.partialResult()));
         }
         backlog.rules()
                 .ifPresent(change -> record.getRuleChangeBuilder()
                         .setId(change.id())
                         .setDocument(RulesCodec.encode(change.document()))
-                        .addAllUsage(RuleRecords.usage(change.usage()))
-                        .setRule(change.rule())
-                        .setNextKey(ByteString.copyFrom(change.next().encoded())));
+                        .addAllUsage(RuleRecords.encodeUsage(change.usage()))
+                        .setRule(change.ruleIndex())
+                        .setNextKey(ByteString.copyFrom(change.nextKey().encoded())));
         backlog.trashBytesGoal().ifPresent(record::setTrashBytesGoal);
         backlog.results().forEach(result -> record.addResults(encode(result)));
         return record.build().toByteArray();
     }
 
-    static Backlog backlogOf(byte[] value) throws InvalidProtocolBufferException {
+    static Backlog decodeBacklog(byte[] value) throws InvalidProtocolBufferException {
         BacklogRecord record = BacklogRecord.parseFrom(value);
         return new Backlog(
                 true,
@@ -79,7 +79,7 @@ final class BacklogRecords {
         return new Backlog.RuleChange(
                 change.getId(),
                 RulesCodec.decode(change.getDocument()),
-                RuleRecords.usageOf(change.getUsageList()),
+                RuleRecords.decodeUsage(change.getUsageList()),
                 change.getRule(),
                 GroupingKey.decode(change.getNextKey().toByteArray()));
     }

@@ -17,18 +17,18 @@ public final class CorruptStoreException extends IOException {
     }
 
     /** Converts a RocksDB read error to an exception that describes the named store as either corrupt or unreadable. */
-    static IOException ofReading(String name, RocksDBException failure) {
-        IOException described = of(name + " is damaged: " + failure.getMessage(), failure);
-        return described instanceof CorruptStoreException
-                ? described
-                : new IOException(name + " cannot be read: " + failure.getMessage(), failure);
+    static IOException fromReadError(String storeName, RocksDBException failure) {
+        IOException wrapped = fromRocksDbError(storeName + " is damaged: " + failure.getMessage(), failure);
+        return wrapped instanceof CorruptStoreException
+                ? wrapped
+                : new IOException(storeName + " cannot be read: " + failure.getMessage(), failure);
     }
 
     /**
      * Wraps a RocksDB error. The result is a {@code CorruptStoreException} only if RocksDB reports corruption, because
      * a disk can fail for other reasons.
      */
-    static IOException of(String message, RocksDBException failure) {
+    static IOException fromRocksDbError(String message, RocksDBException failure) {
         Status status = failure.getStatus();
         return status != null && status.getCode() == Status.Code.Corruption
                 ? new CorruptStoreException(message, failure)

@@ -28,7 +28,7 @@ final class FamilyRecords {
     private final Map<String, List<Map.Entry<byte[], SeriesValue>>> series = new HashMap<>();
 
     /** Receives record updates. A null value deletes the record. */
-    interface Writer {
+    interface RecordSink {
         void put(byte[] key, byte @Nullable [] value);
     }
 
@@ -38,35 +38,35 @@ final class FamilyRecords {
     }
 
     /** Writes or deletes a family's record, and the series records that differ between two versions of the family. */
-    static void write(byte[] key, @Nullable GroupFamily before, @Nullable GroupFamily after, Writer out) {
-        out.put(key, after == null ? null : family(after));
-        treeOf(after)
+    static void writeChanges(byte[] key, @Nullable GroupFamily before, @Nullable GroupFamily after, RecordSink out) {
+        out.put(key, after == null ? null : encodeFamily(after));
+        seriesTreeOf(after)
                 .byLabels()
                 .visitDifferences(
-                        treeOf(before).byLabels(),
-                        (labels, old, now) -> out.put(StoreKeys.series(key, labels), now == null ? null : series(now)));
+                        seriesTreeOf(before).byLabels(),
+                        (labels, old, current) -> out.put(StoreKeys.seriesKey(key, labels), current == null ? null : encodeSeries(current)));
     }
 
-    private static SeriesTree treeOf(@Nullable GroupFamily family) {
+    private static SeriesTree seriesTreeOf(@Nullable GroupFamily family) {
         return Objects.requireNonNullElse(family == null ? null : family.tree(), SeriesTree.EMPTY);
     }
 
-    private static byte[] family(GroupFamily held) {
-        FamilyMetadata metadata = held.metadata();
+    private static byte[] encodeFamily(GroupFamily stored) {
+        FamilyMetadata metadata = stored.metadata();
         FamilyRecord.Builder record = FamilyRecord.newBuilder()
                 .setType(metadata.type().number())
-                .setHeldSince(held.heldSince())
-                .setPushedAtNanos(held.pushedAtNanos())
-                .setRenewedNanos(held.renewedNanos());
-        if (held.tree() == null) {
-            record.setMetrics(UnsafeByteOperations.unsafeWrap(held.family().metrics()));
+                .setHeldSince(stored.createdSequence())
+                .setPushedAtNanos(stored.pushedAtNanos())
+                .setRenewedNanos(stored.renewedNanos());
+        if (stored.tree() == null) {
+            record.setMetrics(UnsafeByteOperations.unsafeWrap(stored.family().metrics()));
         }
         metadata.help().ifPresent(record::setHelp);
         metadata.unit().ifPresent(record::setUnit);
         return record.build().toByteArray();
     }
 
-    private static byte[] series(SeriesValue value) {
+    private static byte[] encodeSeries(SeriesValue value) {
         return SeriesRecord.newBuilder()
                 .setValue(UnsafeByteOperations.unsafeWrap(value.fields()))
                 .setRenewedNanos(value.renewedNanos())
@@ -74,36 +74,36 @@ final class FamilyRecords {
                 .toByteArray();
     }
 
-    void read(byte[] key, byte[] value) throws InvalidProtocolBufferException {
-        String name = StoreKeys.familyNameOf(groupKey, key);
-        byte[] labels = StoreKeys.labelsOf(groupKey, key);
+    void readRecord(byte[] key, byte[] value) throws InvalidProtocolBufferException {
+        String name = StoreKeys.parseFamilyName(groupKey, key);
+        byte[] labels = StoreKeys.parseLabels(groupKey, key);
         if (labels == null) {
             families.add(Map.entry(name, FamilyRecord.parseFrom(value)));
         } else {
             SeriesRecord record = SeriesRecord.parseFrom(value);
-            series.computeIfAbsent(name, any -> new ArrayList<>())
+            series.computeIfAbsent(name, unused -> new ArrayList<>())
                     .add(Map.entry(labels, new SeriesValue(record.getValue().toByteArray(), record.getRenewedNanos())));
         }
     }
 
     /** Returns the families that were read, sorted by name. */
-    List<GroupFamily> finish() {
-        List<GroupFamily> all = new ArrayList<>(families.size());
-        families.forEach(family -> all.add(familyOf(family.getKey(), family.getValue())));
+    List<GroupFamily> buildFamilies() {
+        List<GroupFamily> decoded = new ArrayList<>(families.size());
+        families.forEach(family -> decoded.add(decodeFamily(family.getKey(), family.getValue())));
         if (!series.isEmpty()) {
             throw new IllegalStateException("there are series without a family: " + new TreeSet<>(series.keySet()));
         }
-        return all;
+        return decoded;
     }
 
-    private GroupFamily familyOf(String name, FamilyRecord record) {
+    private GroupFamily decodeFamily(String name, FamilyRecord record) {
         FamilyMetadata metadata = new FamilyMetadata(
                 name,
-                StoreRecords.type(record.getType(), name),
+                StoreRecords.decodeMetricType(record.getType(), name),
                 record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
-        List<Map.Entry<byte[], SeriesValue>> own = series.remove(name);
-        return own == null
+        List<Map.Entry<byte[], SeriesValue>> familySeries = series.remove(name);
+        return familySeries == null
                 ? new GroupFamily(
                         MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
                         record.getHeldSince(),
@@ -111,7 +111,7 @@ final class FamilyRecords {
                         record.getRenewedNanos())
                 : new GroupFamily(
                         metadata,
-                        SeriesTree.restored(own),
+                        SeriesTree.fromStored(familySeries),
                         record.getHeldSince(),
                         record.getPushedAtNanos(),
                         record.getRenewedNanos());

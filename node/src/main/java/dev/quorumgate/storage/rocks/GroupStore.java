@@ -32,10 +32,10 @@ public final class GroupStore implements Closeable {
     private final RocksDB database;
     private final WriteBatch batch = new WriteBatch();
     /** Disables RocksDB's write-ahead log, because the Raft log already provides durability. */
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions noWalOptions = new WriteOptions().setDisableWAL(true);
 
     /** The state view that the database currently contains, or null until the store is loaded. */
-    private @Nullable StateView written;
+    private @Nullable StateView writtenView;
 
     private long memtableBytes;
 
@@ -47,7 +47,7 @@ public final class GroupStore implements Closeable {
     }
 
     /** A state view loaded from a store, and the term of its last applied log entry. */
-    public record Content(StateView groups, long appliedTerm) {}
+    public record LoadedState(StateView view, long appliedTerm) {}
 
     /**
      * Opens the database in {@code directory}, creating an empty database if none exists.
@@ -58,12 +58,12 @@ public final class GroupStore implements Closeable {
     public static GroupStore open(Path directory, String clusterId) throws IOException {
         Files.createDirectories(directory);
         NativeLibrary.load(directory);
-        Options options = RocksSettings.options();
+        Options options = RocksSettings.createOptions();
         try {
             return new GroupStore(directory, clusterId, options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException e) {
             options.close();
-            throw CorruptStoreException.of("cannot open the store in '" + directory + "': " + e.getMessage(), e);
+            throw CorruptStoreException.fromRocksDbError("cannot open the store in '" + directory + "': " + e.getMessage(), e);
         }
     }
 
@@ -73,26 +73,26 @@ public final class GroupStore implements Closeable {
      * @throws CorruptStoreException if the store is corrupt or belongs to another cluster
      * @throws NewerFormatException if the store has a newer format
      */
-    public Content load() throws IOException {
+    public LoadedState load() throws IOException {
         String name = "the store in '" + directory + "'";
         try (StoreScan records = new StoreScan(name, database)) {
-            Content content = StoreLoader.load(name, clusterId, records);
-            written = content.groups();
-            return content;
+            LoadedState state = StoreLoader.load(name, clusterId, records);
+            writtenView = state.view();
+            return state;
         }
     }
 
     /** Returns the approximate total size of the memtables and SST files. */
-    public long bytes() {
-        return unwrittenBytes() + figure("rocksdb.total-sst-files-size");
+    public long sizeBytes() {
+        return unflushedBytes() + readLongProperty("rocksdb.total-sst-files-size");
     }
 
     /** Returns the size of the memtables, which is an upper bound on the bytes still to be flushed to disk. */
-    public long unwrittenBytes() {
-        return figure("rocksdb.cur-size-all-mem-tables");
+    public long unflushedBytes() {
+        return readLongProperty("rocksdb.cur-size-all-mem-tables");
     }
 
-    private long figure(String property) {
+    private long readLongProperty(String property) {
         try {
             return database.getLongProperty(property);
         } catch (RocksDBException e) {
@@ -105,16 +105,16 @@ public final class GroupStore implements Closeable {
      *
      * @throws IOException if the disk fails, which leaves this store unusable
      */
-    public void write(StateView groups) throws IOException {
-        if (written == null) {
+    public void write(StateView view) throws IOException {
+        if (writtenView == null) {
             throw new IllegalStateException("the store in '" + directory + "' was not loaded");
         }
-        sizeMemtable(RocksSettings.memtableBytes(groups.seriesCount()));
-        new ViewWriter(database, unlogged, batch).write(written, groups);
-        written = groups;
+        resizeMemtable(RocksSettings.memtableBytes(view.seriesCount()));
+        new ViewWriter(database, noWalOptions, batch).write(writtenView, view);
+        writtenView = view;
     }
 
-    private void sizeMemtable(long bytes) throws IOException {
+    private void resizeMemtable(long bytes) throws IOException {
         try {
             if (bytes != memtableBytes) {
                 database.setOptions(MutableColumnFamilyOptions.builder()
@@ -134,13 +134,13 @@ public final class GroupStore implements Closeable {
      *
      * @param term the term of the view's last applied log entry
      */
-    public void checkpoint(StateView groups, long term, Path target) throws IOException {
-        write(groups);
+    public void checkpoint(StateView view, long term, Path target) throws IOException {
+        write(view);
         try (Checkpoint checkpoint = Checkpoint.create(database)) {
             database.put(
-                    unlogged,
-                    StoreKeys.meta(),
-                    StoreRecords.meta(formatOf(groups), groups.storedFormat(), clusterId, term, groups.position()));
+                    noWalOptions,
+                    StoreKeys.metaKey(),
+                    StoreRecords.encodeMeta(formatOf(view), view.storedFormat(), clusterId, term, view.position()));
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
             throw new IOException("cannot write a checkpoint to '" + target + "': " + e.getMessage(), e);
@@ -151,8 +151,8 @@ public final class GroupStore implements Closeable {
      * Returns the lowest store format that can represent the state view, so that older members can install its
      * snapshots.
      */
-    private static int formatOf(StateView groups) {
-        return switch (groups.format()) {
+    private static int formatOf(StateView view) {
+        return switch (view.logFormat()) {
             case LogFormat.READ_BY_ALL -> FORMAT_WITHOUT_HISTORY;
             case LogFormat.HISTORY -> FORMAT_WITHOUT_RULES;
             case LogFormat.RULES -> FORMAT_WITHOUT_BACKLOG;
@@ -164,7 +164,7 @@ public final class GroupStore implements Closeable {
 
     @Override
     public void close() {
-        unlogged.close();
+        noWalOptions.close();
         batch.close();
         database.close();
         options.close();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running node's write-behind database, from which snapshots are created. The database lags the state view by a few
  * seconds, which is safe because the Raft log contains everything since the last snapshot. A push therefore causes no
- * immediate database write, and repeated pushes to a group are coalesced. Not thread-safe, except for {@link #bytes}.
+ * immediate database write, and repeated pushes to a group are coalesced. Not thread-safe, except for {@link #sizeBytes}.
  */
 public final class LiveStore {
     private final Path directory;
@@ -22,12 +22,12 @@ public final class LiveStore {
      * True after a failed write. RocksDB then rejects further writes, so the next write rebuilds the database from
      * scratch.
      */
-    private boolean isBroken;
+    private boolean needsRebuild;
 
     private boolean isClosed = true;
 
     private long writtenIndex;
-    private volatile long bytes;
+    private volatile long sizeBytes;
 
     public LiveStore(Path directory, String clusterId) {
         this.directory = directory;
@@ -35,18 +35,18 @@ public final class LiveStore {
     }
 
     /** Recreates the database from the snapshot, or empty if there is no snapshot, and loads its state. */
-    public GroupStore.Content open(Optional<Path> snapshot) throws IOException {
+    public GroupStore.LoadedState open(Optional<Path> snapshot) throws IOException {
         close();
         isClosed = false;
-        isBroken = true;
-        WorkingCopy.make(snapshot, directory);
-        GroupStore opened = GroupStore.open(directory, clusterId);
-        store = opened;
-        GroupStore.Content content = opened.load();
-        writtenIndex = content.groups().position().appliedIndex();
-        bytes = Math.max(bytes, opened.bytes());
-        isBroken = false;
-        return content;
+        needsRebuild = true;
+        WorkingCopy.create(snapshot, directory);
+        GroupStore openStore = GroupStore.open(directory, clusterId);
+        store = openStore;
+        GroupStore.LoadedState state = openStore.load();
+        writtenIndex = state.view().position().appliedIndex();
+        sizeBytes = Math.max(sizeBytes, openStore.sizeBytes());
+        needsRebuild = false;
+        return state;
     }
 
     /** Returns whether the given state view is newer than the last written view. */
@@ -55,9 +55,9 @@ public final class LiveStore {
     }
 
     /** Writes the state changes since the last write. Does nothing if the database is closed. */
-    public void follow(StateView view) throws IOException {
+    public void writeChanges(StateView view) throws IOException {
         if (!isClosed && isBehind(view)) {
-            write(view, opened -> opened.write(view));
+            write(view, openStore -> openStore.write(view));
         }
     }
 
@@ -67,39 +67,39 @@ public final class LiveStore {
 
     /** Writes the state view as a snapshot to {@code target}, which must not exist. */
     public void checkpoint(StateView view, long term, Path target) throws IOException {
-        write(view, opened -> opened.checkpoint(view, term, target));
+        write(view, openStore -> openStore.checkpoint(view, term, target));
     }
 
-    private interface Write {
-        void to(GroupStore opened) throws IOException;
+    private interface WriteOperation {
+        void applyTo(GroupStore openStore) throws IOException;
     }
 
-    private void write(StateView view, Write write) throws IOException {
+    private void write(StateView view, WriteOperation operation) throws IOException {
         if (isClosed) {
             throw new IOException("the store is closed");
         }
-        if (isBroken) {
+        if (needsRebuild) {
             open(Optional.empty());
         }
-        GroupStore opened = Objects.requireNonNull(store);
-        isBroken = true;
-        write.to(opened);
-        isBroken = false;
+        GroupStore openStore = Objects.requireNonNull(store);
+        needsRebuild = true;
+        operation.applyTo(openStore);
+        needsRebuild = false;
         writtenIndex = view.position().appliedIndex();
-        bytes = opened.bytes();
+        sizeBytes = openStore.sizeBytes();
     }
 
     /**
      * Returns the number of bytes that a snapshot would write to disk: the memtables, or the whole database if it must
      * be rebuilt.
      */
-    public long unwrittenBytes() {
-        return store == null || isBroken ? bytes : store.unwrittenBytes();
+    public long unflushedBytes() {
+        return store == null || needsRebuild ? sizeBytes : store.unflushedBytes();
     }
 
     /** Returns the approximate database size as of the last write. */
-    public long bytes() {
-        return bytes;
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     public void close() {

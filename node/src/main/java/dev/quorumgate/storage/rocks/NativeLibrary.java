@@ -14,7 +14,7 @@ import org.rocksdb.util.Environment;
  * leaks 17 MB.
  */
 final class NativeLibrary {
-    private static final String PREFIX = "librocksdbjni";
+    private static final String FILE_PREFIX = "librocksdbjni";
 
     private static boolean loaded;
 
@@ -33,12 +33,12 @@ final class NativeLibrary {
             loadFromDirectory(directory);
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException e) {
-            throw new IOException("cannot load the RocksDB native library: " + cause(directory, e), e);
+            throw new IOException("cannot load the RocksDB native library: " + describeLoadFailure(directory, e), e);
         }
         loaded = true;
     }
 
-    private static String cause(Path directory, Throwable failure) {
+    private static String describeLoadFailure(Path directory, Throwable failure) {
         if (RocksDB.class.getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null) {
             return failure.getMessage() + ". Either '" + directory + "' or '" + System.getProperty("java.io.tmpdir")
                     + "' must have free space and be mounted without noexec; the Java option -Djava.io.tmpdir sets another directory";
@@ -55,13 +55,13 @@ final class NativeLibrary {
         } catch (UnsatisfiedLinkError | IOException e) {
             // The directory is mounted noexec, or its disk is full. RocksDB's default location may still work.
         } finally {
-            delete(directory);
+            deleteExtractedLibrary(directory);
         }
     }
 
-    private static void delete(Path directory) throws IOException {
+    private static void deleteExtractedLibrary(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.filter(each -> each.getFileName().toString().startsWith(PREFIX))
+            for (Path file : files.filter(each -> each.getFileName().toString().startsWith(FILE_PREFIX))
                     .toList()) {
                 Files.delete(file);
             }

@@ -30,7 +30,7 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
      *
      * @param appliedTerm the term of the last applied log entry
      */
-    public record About(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
+    public record Metadata(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
 
     /**
      * Opens the store in {@code directory}, which must be a copy of a snapshot, because RocksDB writes a log file
@@ -42,12 +42,12 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     public static ReadOnlyStore open(Path directory, Path origin) throws IOException {
         NativeLibrary.load(directory);
         String name = "the store in '" + origin + "'";
-        Options options = RocksSettings.options().setCreateIfMissing(false);
+        Options options = RocksSettings.createOptions().setCreateIfMissing(false);
         try {
             return new ReadOnlyStore(name, options, RocksDB.openReadOnly(options, directory.toString()));
         } catch (RocksDBException e) {
             options.close();
-            throw CorruptStoreException.of(name + " cannot be opened: " + e.getMessage(), e);
+            throw CorruptStoreException.fromRocksDbError(name + " cannot be opened: " + e.getMessage(), e);
         }
     }
 
@@ -56,17 +56,17 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
      *
      * @throws CorruptStoreException if the record is missing or corrupt
      */
-    public About about() throws IOException {
+    public Metadata readMetadata() throws IOException {
         try {
-            byte @Nullable [] value = database.get(StoreKeys.meta());
+            byte @Nullable [] value = database.get(StoreKeys.metaKey());
             if (value == null) {
                 throw new CorruptStoreException(name + " has no meta record");
             }
-            MetaRecord meta = StoreRecords.meta(value);
-            return new About(
-                    meta.getClusterId(), meta.getFormatVersion(), meta.getAppliedTerm(), StoreRecords.position(meta));
+            MetaRecord meta = StoreRecords.decodeMeta(value);
+            return new Metadata(
+                    meta.getClusterId(), meta.getFormatVersion(), meta.getAppliedTerm(), StoreRecords.decodePosition(meta));
         } catch (RocksDBException e) {
-            throw CorruptStoreException.ofReading(name, e);
+            throw CorruptStoreException.fromReadError(name, e);
         } catch (InvalidProtocolBufferException | IllegalStateException e) {
             throw new CorruptStoreException(name + " is damaged: " + e.getMessage(), e);
         }
@@ -75,18 +75,18 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     /**
      * Verifies the checksums of all SST files, and the store's applied log index.
      *
-     * @param index the expected log index; a store with a corrupt MANIFEST may open at an earlier index
+     * @param expectedIndex the expected log index; a store with a corrupt MANIFEST may open at an earlier index
      * @throws CorruptStoreException if the store is corrupt
      */
-    public void verify(long index) throws IOException {
+    public void verify(long expectedIndex) throws IOException {
         try {
             database.verifyChecksum();
         } catch (RocksDBException e) {
-            throw CorruptStoreException.ofReading(name, e);
+            throw CorruptStoreException.fromReadError(name, e);
         }
-        long found = about().position().appliedIndex();
-        if (found != index) {
-            throw new CorruptStoreException(name + " is damaged: it holds log index " + found + ", not " + index);
+        long actualIndex = readMetadata().position().appliedIndex();
+        if (actualIndex != expectedIndex) {
+            throw new CorruptStoreException(name + " is damaged: it holds log index " + actualIndex + ", not " + expectedIndex);
         }
     }
 

@@ -42,7 +42,7 @@ import java.util.Set;
  * {@code backup rewind}. Not thread-safe.
  */
 public final class RewoundRecords implements RecordCursor {
-    private static final Set<String> EXPIRY_READINGS = Set.of("renewed_nanos", "clock_start_nanos", "clock_nanos");
+    private static final Set<String> EXPIRY_CLOCK_FIELDS = Set.of("renewed_nanos", "clock_start_nanos", "clock_nanos");
 
     private final RecordCursor records;
     private final TimeRewind rewind;
@@ -54,13 +54,13 @@ public final class RewoundRecords implements RecordCursor {
      */
     private final Map<Long, Long> newRunIds = new HashMap<>();
 
-    private byte[] groupKey = StoreKeys.meta();
+    private byte[] groupKey = StoreKeys.metaKey();
     private byte[] value = {};
 
     /**
      * Creates a cursor that rewinds the timestamps in the given records.
      *
-     * @param stateHash the state hash to write to the meta record; see {@link StoreLoader#rehash}
+     * @param stateHash the state hash to write to the meta record; see {@link StoreLoader#recomputeStateHash}
      */
     public RewoundRecords(RecordCursor records, TimeRewind rewind, long stateHash) {
         this.records = records;
@@ -73,8 +73,8 @@ public final class RewoundRecords implements RecordCursor {
         boolean hasNext = records.next();
         if (hasNext) {
             value = StoreKeys.isFamilyOf(groupKey, key())
-                    ? ofFamily(key(), records.value())
-                    : rewound(key(), records.value());
+                    ? rewindFamilyOrSeries(key(), records.value())
+                    : rewindRecord(key(), records.value());
         }
         return hasNext;
     }
@@ -89,168 +89,168 @@ public final class RewoundRecords implements RecordCursor {
         return value;
     }
 
-    private byte[] rewound(byte[] key, byte[] old) throws IOException {
+    private byte[] rewindRecord(byte[] key, byte[] oldValue) throws IOException {
         return switch (key[0]) {
-            case StoreKeys.META -> meta(StoreRecords.meta(old));
+            case StoreKeys.META -> rewindMeta(StoreRecords.decodeMeta(oldValue));
             case StoreKeys.GROUP, StoreKeys.DELETED, StoreKeys.DELETED_SERIES, StoreKeys.GONE -> {
                 groupKey = key;
-                yield group(GroupRecord.parseFrom(old).toBuilder());
+                yield rewindGroup(GroupRecord.parseFrom(oldValue).toBuilder());
             }
-            case StoreKeys.JOB -> bytes(JobRecord.parseFrom(old));
-            case StoreKeys.RULES -> bytes(RulesRecord.parseFrom(old));
-            case StoreKeys.IDEMPOTENCY_KEY -> bytes(KeyRecord.parseFrom(old));
-            case StoreKeys.IMPORTED -> bytes(ImportedRecord.parseFrom(old));
-            case StoreKeys.REFUSED -> bytes(RefusedRecord.parseFrom(old));
-            case StoreKeys.FORGOTTEN -> forgotten(ForgottenRecord.parseFrom(old));
+            case StoreKeys.JOB -> rewindAndSerialize(JobRecord.parseFrom(oldValue));
+            case StoreKeys.RULES -> rewindAndSerialize(RulesRecord.parseFrom(oldValue));
+            case StoreKeys.IDEMPOTENCY_KEY -> rewindAndSerialize(KeyRecord.parseFrom(oldValue));
+            case StoreKeys.IMPORTED -> rewindAndSerialize(ImportedRecord.parseFrom(oldValue));
+            case StoreKeys.REFUSED -> rewindAndSerialize(RefusedRecord.parseFrom(oldValue));
+            case StoreKeys.FORGOTTEN -> rewindWatermark(ForgottenRecord.parseFrom(oldValue));
             case StoreKeys.EXPORTER -> {
-                Sender row = SenderRecords.exporterOf(StoreKeys.nameOf(key), old);
-                yield SenderRecords.exporter(
-                        ProcessTimestamps.mapped(row, nanos -> rewind.relative(nanos, row.seenNanos())));
+                Sender sender = SenderRecords.decodeSender(StoreKeys.parseName(key), oldValue);
+                yield SenderRecords.encodeSender(
+                        ProcessTimestamps.mapClusterTimes(sender, nanos -> rewind.rewindRelativeTo(nanos, sender.seenNanos())));
             }
-            case StoreKeys.MARKS -> SenderTombstones.withTimes(old, rewind::seconds);
-            case StoreKeys.LEDGER -> ledger(LedgerRecord.parseFrom(old).toBuilder());
-            case StoreKeys.NAME, StoreKeys.PROPOSER, StoreKeys.BACKLOG -> old;
+            case StoreKeys.MARKS -> SenderTombstones.mapTimestamps(oldValue, rewind::rewindSeconds);
+            case StoreKeys.LEDGER -> rewindRunCounters(LedgerRecord.parseFrom(oldValue).toBuilder());
+            case StoreKeys.NAME, StoreKeys.PROPOSER, StoreKeys.BACKLOG -> oldValue;
             default -> throw new IllegalStateException("a record has the unknown kind " + key[0]);
         };
     }
 
-    private byte[] meta(MetaRecord meta) {
-        return StoreRecords.meta(
+    private byte[] rewindMeta(MetaRecord meta) {
+        return StoreRecords.encodeMeta(
                 meta.getFormatVersion(),
                 meta.getLogFormat(),
                 meta.getClusterId(),
                 meta.getAppliedTerm(),
                 new StateView.Position(
-                        meta.getAppliedIndex(), meta.getSequence(), rewind.time(meta.getTimeNanos()), stateHash));
+                        meta.getAppliedIndex(), meta.getSequence(), rewind.rewindNanos(meta.getTimeNanos()), stateHash));
     }
 
-    private byte[] group(GroupRecord.Builder group) throws IOException {
-        GroupingKey key = StoreKeys.groupOf(groupKey);
+    private byte[] rewindGroup(GroupRecord.Builder group) throws IOException {
+        GroupingKey key = StoreKeys.parseGroupingKey(groupKey);
         for (RunsRecord.Start start : group.getRuns().getOpenList()) {
             newRunIds.put(
-                    RunCounter.idOfStart(key, start.getTimeNanos(), start.getId()),
-                    RunCounter.idOfStart(key, rewind.time(start.getTimeNanos()), start.getId()));
+                    RunCounter.computeOpenRunId(key, start.getTimeNanos(), start.getId()),
+                    RunCounter.computeOpenRunId(key, rewind.rewindNanos(start.getTimeNanos()), start.getId()));
         }
-        GroupRecord.Pace pace = group.getPace();
-        if (pace.getLastNanos() > rewind.limitNanos() && pace.getPauseSeconds() >= rewind.aheadSeconds()) {
-            group.getPaceBuilder().setPauseSeconds((int) (pace.getPauseSeconds() - rewind.aheadSeconds()));
+        GroupRecord.Pace intervals = group.getPace();
+        if (intervals.getLastNanos() > rewind.actualTimeNanos() && intervals.getPauseSeconds() >= rewind.clockSkewSeconds()) {
+            group.getPaceBuilder().setPauseSeconds((int) (intervals.getPauseSeconds() - rewind.clockSkewSeconds()));
         }
         if (group.hasRemains()) {
-            GroupRecord.Remains.Builder remains = group.getRemainsBuilder();
-            remains.setLedger(
-                    mapped(LedgerRecord.parseFrom(remains.getLedger())).toByteString());
-            if (remains.hasRefusal()) {
-                remains.setRefusal(
-                        mapped(RefusedRecord.parseFrom(remains.getRefusal())).toByteString());
+            GroupRecord.Remains.Builder undoState = group.getRemainsBuilder();
+            undoState.setLedger(
+                    rewindMessage(LedgerRecord.parseFrom(undoState.getLedger())).toByteString());
+            if (undoState.hasRefusal()) {
+                undoState.setRefusal(
+                        rewindMessage(RefusedRecord.parseFrom(undoState.getRefusal())).toByteString());
             }
         }
-        return bytes(group.build());
+        return rewindAndSerialize(group.build());
     }
 
-    private byte[] forgotten(ForgottenRecord share) {
-        return share.toBuilder()
-                .setStartNanos(rewind.roundedUp(share.getStartNanos()))
-                .setSeenNanos(rewind.roundedUp(share.getSeenNanos()))
+    private byte[] rewindWatermark(ForgottenRecord watermark) {
+        return watermark.toBuilder()
+                .setStartNanos(rewind.rewindRoundedUpTime(watermark.getStartNanos()))
+                .setSeenNanos(rewind.rewindRoundedUpTime(watermark.getSeenNanos()))
                 .build()
                 .toByteArray();
     }
 
-    private byte[] ledger(LedgerRecord.Builder ledger) {
-        for (int id = 0; id < ledger.getOpenCount(); id += 3) {
-            Long newId = newRunIds.get(ledger.getOpen(id));
+    private byte[] rewindRunCounters(LedgerRecord.Builder counters) {
+        for (int offset = 0; offset < counters.getOpenCount(); offset += 3) {
+            Long newId = newRunIds.get(counters.getOpen(offset));
             // A run that started before the clock jump already has the correct deadline.
-            if (newId == null || newId != ledger.getOpen(id)) {
-                ledger.setOpen(id, newId == null ? ledger.getOpen(id) : newId);
-                ledger.setOpen(id + 1, rewind.deadline(ledger.getOpen(id + 1)));
+            if (newId == null || newId != counters.getOpen(offset)) {
+                counters.setOpen(offset, newId == null ? counters.getOpen(offset) : newId);
+                counters.setOpen(offset + 1, rewind.rewindDeadline(counters.getOpen(offset + 1)));
             }
         }
-        if (ledger.getLongestSeconds() > rewind.aheadSeconds()) {
-            ledger.clearLongestSeconds();
+        if (counters.getLongestSeconds() > rewind.clockSkewSeconds()) {
+            counters.clearLongestSeconds();
         }
-        return bytes(ledger.build());
+        return rewindAndSerialize(counters.build());
     }
 
-    private byte[] ofFamily(byte[] key, byte[] old) throws IOException {
-        String name = StoreKeys.familyNameOf(groupKey, key);
-        if (StoreKeys.labelsOf(groupKey, key) != null) {
-            SeriesRecord series = SeriesRecord.parseFrom(old);
-            return bytes(series.toBuilder()
-                    .setValue(ByteString.copyFrom(sample(name, series.getValue().toByteArray())))
+    private byte[] rewindFamilyOrSeries(byte[] key, byte[] oldValue) throws IOException {
+        String name = StoreKeys.parseFamilyName(groupKey, key);
+        if (StoreKeys.parseLabels(groupKey, key) != null) {
+            SeriesRecord series = SeriesRecord.parseFrom(oldValue);
+            return rewindAndSerialize(series.toBuilder()
+                    .setValue(ByteString.copyFrom(rewindSample(name, series.getValue().toByteArray())))
                     .build());
         }
-        FamilyRecord family = FamilyRecord.parseFrom(old);
+        FamilyRecord family = FamilyRecord.parseFrom(oldValue);
         FamilyMetadata metadata =
-                new FamilyMetadata(name, StoreRecords.type(family.getType(), name), Optional.empty(), Optional.empty());
-        MetricFamily.Builder next = new MetricFamily.Builder();
+                new FamilyMetadata(name, StoreRecords.decodeMetricType(family.getType(), name), Optional.empty(), Optional.empty());
+        MetricFamily.Builder builder = new MetricFamily.Builder();
         MetricCursor series = MetricFamily.ofCanonical(
                         metadata, family.getMetrics().toByteArray())
                 .cursor();
         while (series.nextMetric()) {
-            next.add(series, sample(name, series.value()));
+            builder.add(series, rewindSample(name, series.value()));
         }
-        return bytes(family.toBuilder()
-                .setMetrics(ByteString.copyFrom(next.build(metadata).metrics()))
+        return rewindAndSerialize(family.toBuilder()
+                .setMetrics(ByteString.copyFrom(builder.build(metadata).metrics()))
                 .build());
     }
 
-    private byte[] sample(String name, byte[] old) {
-        Metric before = CumulativeToDelta.decode(old);
-        Metric.Builder after = TotalTimestamps.mapped(before, rewind::time);
-        long nanos = Math.min(rewind.latestNanos(), (long) (before.getGauge().getValue() * 1e9));
-        if (RunFamilies.has(name) && name.endsWith("_time_seconds") && rewind.time(nanos) != nanos) {
-            after.getGaugeBuilder().setValue(TimeFamilies.seconds(rewind.time(nanos)));
+    private byte[] rewindSample(String name, byte[] oldValue) {
+        Metric before = CumulativeToDelta.decodeValue(oldValue);
+        Metric.Builder after = TotalTimestamps.mapTimestamps(before, rewind::rewindNanos);
+        long nanos = Math.min(rewind.clusterTimeNanos(), (long) (before.getGauge().getValue() * 1e9));
+        if (RunFamilies.isRunFamily(name) && name.endsWith("_time_seconds") && rewind.rewindNanos(nanos) != nanos) {
+            after.getGaugeBuilder().setValue(TimeFamilies.toSeconds(rewind.rewindNanos(nanos)));
         }
-        return after.build().equals(before) ? old : after.build().toByteArray();
+        return after.build().equals(before) ? oldValue : after.build().toByteArray();
     }
 
-    private byte[] bytes(Message record) {
-        return mapped(record).toByteArray();
+    private byte[] rewindAndSerialize(Message record) {
+        return rewindMessage(record).toByteArray();
     }
 
     /**
      * Returns a copy of the message with all timestamps rewound. Timestamp fields are recognized by the suffix
      * {@code _nanos}, so a new field needs no code here.
      */
-    private Message mapped(Message record) {
+    private Message rewindMessage(Message record) {
         if (record instanceof JobRecord job) {
-            return history(job);
+            return rewindPushHistory(job);
         }
         if (record instanceof RunRecord run) {
-            boolean spansTheJump =
-                    run.getStartNanos() <= rewind.limitNanos() && run.getTimeNanos() > rewind.limitNanos();
+            boolean spansClockJump =
+                    run.getStartNanos() <= rewind.actualTimeNanos() && run.getTimeNanos() > rewind.actualTimeNanos();
             return run.toBuilder()
-                    .setTimeNanos(rewind.time(run.getTimeNanos()))
-                    .setStartNanos(spansTheJump ? 0 : rewind.relative(run.getStartNanos(), run.getTimeNanos()))
+                    .setTimeNanos(rewind.rewindNanos(run.getTimeNanos()))
+                    .setStartNanos(spansClockJump ? 0 : rewind.rewindRelativeTo(run.getStartNanos(), run.getTimeNanos()))
                     .build();
         }
-        Message.Builder next = record.toBuilder();
-        record.getAllFields().forEach((field, content) -> next.setField(field, mapped(field, content)));
-        return next.build();
+        Message.Builder builder = record.toBuilder();
+        record.getAllFields().forEach((field, fieldValue) -> builder.setField(field, rewindField(field, fieldValue)));
+        return builder.build();
     }
 
-    private Object mapped(FieldDescriptor field, Object content) {
-        if (content instanceof List<?> list) {
-            return list.stream().map(each -> mapped(field, each)).toList();
+    private Object rewindField(FieldDescriptor field, Object fieldValue) {
+        if (fieldValue instanceof List<?> list) {
+            return list.stream().map(each -> rewindField(field, each)).toList();
         }
-        if (content instanceof Long nanos && field.getName().endsWith("_nanos")) {
-            return EXPIRY_READINGS.contains(field.getName()) ? rewind.expiryReading(nanos) : rewind.time(nanos);
+        if (fieldValue instanceof Long nanos && field.getName().endsWith("_nanos")) {
+            return EXPIRY_CLOCK_FIELDS.contains(field.getName()) ? rewind.rewindExpiryTime(nanos) : rewind.rewindNanos(nanos);
         }
         // Messages from other .proto files are settings, whose nanosecond fields are durations.
-        return content instanceof Message inner
+        return fieldValue instanceof Message inner
                         && field.getMessageType().getFile().equals(field.getFile())
-                ? mapped(inner)
-                : content;
+                ? rewindMessage(inner)
+                : fieldValue;
     }
 
-    private JobRecord history(JobRecord job) {
-        JobRecord.Builder next = job.toBuilder()
-                .setFirstPush(rewind.seconds(job.getFirstPush()))
-                .setLastPush(rewind.seconds(job.getLastPush()))
+    private JobRecord rewindPushHistory(JobRecord job) {
+        JobRecord.Builder builder = job.toBuilder()
+                .setFirstPush(rewind.rewindSeconds(job.getFirstPush()))
+                .setLastPush(rewind.rewindSeconds(job.getLastPush()))
                 .clearPauses();
         job.getPausesList().stream()
-                .map(pause -> pause.toBuilder().setEnd(rewind.seconds(pause.getEnd())))
-                .filter(pause -> pause.getStart() < pause.getEnd())
-                .forEach(next::addPauses);
-        return next.build();
+                .map(gap -> gap.toBuilder().setEnd(rewind.rewindSeconds(gap.getEnd())))
+                .filter(gap -> gap.getStart() < gap.getEnd())
+                .forEach(builder::addPauses);
+        return builder.build();
     }
 }

@@ -41,19 +41,19 @@ final class RocksSettings {
      * Returns the memtable size for the given number of series. Each compaction rewrites the whole database, so only a
      * large database benefits from a large memtable.
      */
-    static long memtableBytes(long series) {
+    static long memtableBytes(long seriesCount) {
         return Long.highestOneBit(
-                Math.max(MEMTABLE_BYTES_MIN, Math.min(MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_PER_SERIES * series)));
+                Math.max(MEMTABLE_BYTES_MIN, Math.min(MEMTABLE_BYTES_MAX, MEMTABLE_BYTES_PER_SERIES * seriesCount)));
     }
 
-    static Options options() {
+    static Options createOptions() {
         // The options retain the native cache. Only the Java handle is closed.
         try (LRUCache cache = new LRUCache(BLOCK_CACHE_BYTES)) {
-            return options(cache);
+            return createOptions(cache);
         }
     }
 
-    private static Options options(LRUCache cache) {
+    private static Options createOptions(LRUCache cache) {
         return new Options()
                 .setCreateIfMissing(true)
                 .setWriteBufferSize(MEMTABLE_BYTES_MAX)

@@ -23,29 +23,29 @@ import java.util.UUID;
 final class RuleRecords {
     private RuleRecords() {}
 
-    static byte[] rules(ActiveRules rules) {
+    static byte[] encodeRules(ActiveRules rules) {
         return RulesRecord.newBuilder()
                 .setDocument(RulesCodec.encode(rules.document()))
                 .setVersion(rules.version())
                 .setClockStartNanos(rules.clock().startNanos())
                 .setClockNanos(rules.clock().nowNanos())
                 .addAllScheduledSinceNanos(rules.scheduledSince())
-                .addAllUsage(usage(rules.usage()))
+                .addAllUsage(encodeUsage(rules.usage()))
                 .build()
                 .toByteArray();
     }
 
     static void restoreRules(byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
         RulesRecord record = RulesRecord.parseFrom(value);
-        builder.rules(
+        builder.setRules(
                 RulesCodec.decode(record.getDocument()),
                 record.getVersion(),
                 new ExpiryClock(record.getClockStartNanos(), record.getClockNanos()),
                 record.getScheduledSinceNanosList(),
-                usageOf(record.getUsageList()));
+                decodeUsage(record.getUsageList()));
     }
 
-    static List<Usage> usage(List<ActiveRules.Usage> usage) {
+    static List<Usage> encodeUsage(List<ActiveRules.Usage> usage) {
         return usage.stream()
                 .map(each -> Usage.newBuilder()
                         .setGroups(each.groups())
@@ -54,13 +54,13 @@ final class RuleRecords {
                 .toList();
     }
 
-    static List<ActiveRules.Usage> usageOf(List<Usage> records) {
+    static List<ActiveRules.Usage> decodeUsage(List<Usage> records) {
         return records.stream()
                 .map(each -> new ActiveRules.Usage(each.getGroups(), each.getSeries()))
                 .toList();
     }
 
-    static byte[] key(IdempotencyKeys.Use use) {
+    static byte[] encodeIdempotencyKey(IdempotencyKeys.AcceptedRequest use) {
         return KeyRecord.newBuilder()
                 .setFingerprint(use.fingerprint())
                 .setSequence(use.sequence())
@@ -69,13 +69,13 @@ final class RuleRecords {
                 .toByteArray();
     }
 
-    static IdempotencyKeys.Use keyOf(String id, byte[] value) throws InvalidProtocolBufferException {
+    static IdempotencyKeys.AcceptedRequest decodeIdempotencyKey(String id, byte[] value) throws InvalidProtocolBufferException {
         KeyRecord record = KeyRecord.parseFrom(value);
-        return new IdempotencyKeys.Use(
+        return new IdempotencyKeys.AcceptedRequest(
                 UUID.fromString(id), record.getFingerprint(), record.getSequence(), record.getTimeNanos());
     }
 
-    static byte[] proposer(AppliedBatches.Proposer proposer) {
+    static byte[] encodeProposer(AppliedBatches.Proposer proposer) {
         SenderRecord.Builder record = SenderRecord.newBuilder().setSequence(proposer.sequence());
         proposer.calls()
                 .forEach(call ->
@@ -83,11 +83,11 @@ final class RuleRecords {
         return record.build().toByteArray();
     }
 
-    static AppliedBatches.Proposer proposerOf(String id, byte[] value) throws InvalidProtocolBufferException {
+    static AppliedBatches.Proposer decodeProposer(String id, byte[] value) throws InvalidProtocolBufferException {
         SenderRecord record = SenderRecord.parseFrom(value);
-        List<AppliedBatches.Call> calls = new ArrayList<>();
+        List<AppliedBatches.AppliedBatch> calls = new ArrayList<>();
         for (SenderRecord.Call call : record.getCallsList()) {
-            calls.add(new AppliedBatches.Call(call.getId(), OutcomeCodec.decode(call.getOutcomes())));
+            calls.add(new AppliedBatches.AppliedBatch(call.getId(), OutcomeCodec.decode(call.getOutcomes())));
         }
         return new AppliedBatches.Proposer(id, record.getSequence(), calls);
     }

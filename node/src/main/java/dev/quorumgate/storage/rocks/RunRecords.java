@@ -31,40 +31,40 @@ import java.util.Optional;
 final class RunRecords {
     private RunRecords() {}
 
-    static JobRecord job(PushHistory pushes) {
+    static JobRecord encodePushHistory(PushHistory pushes) {
         JobRecord.Builder record = JobRecord.newBuilder()
-                .setFirstPush(pushes.first())
-                .setLastPush(pushes.last())
-                .setHasRepeated(pushes.hasRepeated());
-        pushes.pauses()
-                .forEach(pause -> record.addPausesBuilder()
-                        .setStart(pause.start())
-                        .setEnd(pause.end())
-                        .setSlowdown(pause.isSlowdown()));
+                .setFirstPush(pushes.firstPushSeconds())
+                .setLastPush(pushes.lastPushSeconds())
+                .setHasRepeated(pushes.hasRepeatedPush());
+        pushes.gaps()
+                .forEach(gap -> record.addPausesBuilder()
+                        .setStart(gap.start())
+                        .setEnd(gap.end())
+                        .setSlowdown(gap.isSlowdown()));
         return record.build();
     }
 
-    static PushHistory jobOf(JobRecord record) {
+    static PushHistory decodePushHistory(JobRecord record) {
         return PushHistory.of(
                 record.getFirstPush(),
                 record.getLastPush(),
                 record.getHasRepeated(),
                 record.getPausesList().stream()
-                        .map(pause -> new PushHistory.Pause(pause.getStart(), pause.getEnd(), pause.getSlowdown()))
+                        .map(gap -> new PushHistory.Gap(gap.getStart(), gap.getEnd(), gap.getSlowdown()))
                         .toList());
     }
 
-    static GroupRecord.Pace pace(RunIntervals pace) {
+    static GroupRecord.Pace encodeRunIntervals(RunIntervals intervals) {
         return GroupRecord.Pace.newBuilder()
-                .setFirstNanos(pace.firstNanos())
-                .setLastNanos(pace.lastNanos())
-                .setPauseSeconds(pace.pauseSeconds())
-                .setEarlierPauseSeconds(pace.earlierPauseSeconds())
-                .setEmptyPushNanos(pace.emptyPushNanos())
+                .setFirstNanos(intervals.firstNanos())
+                .setLastNanos(intervals.lastNanos())
+                .setPauseSeconds(intervals.gapSeconds())
+                .setEarlierPauseSeconds(intervals.earlierGapSeconds())
+                .setEmptyPushNanos(intervals.emptyPushNanos())
                 .build();
     }
 
-    static RunIntervals paceOf(GroupRecord.Pace record) {
+    static RunIntervals decodeRunIntervals(GroupRecord.Pace record) {
         return new RunIntervals(
                 record.getFirstNanos(),
                 record.getLastNanos(),
@@ -73,54 +73,54 @@ final class RunRecords {
                 record.getEmptyPushNanos());
     }
 
-    static RunsRecord runs(RunHistory runs) {
+    static RunsRecord encodeRunHistory(RunHistory runs) {
         PingHistory pings = runs.pings();
         RunsRecord.Builder record = RunsRecord.newBuilder().setLog(pings.log()).setOutput(pings.output());
-        pings.ended().forEach(run -> record.addPings(run(run)));
-        pings.open()
+        pings.finishedRuns().forEach(run -> record.addPings(encodeRun(run)));
+        pings.openStarts()
                 .forEach(start -> record.addOpenBuilder()
                         .setTimeNanos(start.timeNanos())
                         .setId(start.id())
                         .setHost(start.host()));
-        runs.pushes().forEach(run -> record.addPushes(run(run)));
-        runs.processes().runs().forEach(run -> record.addProcesses(run(run)));
+        runs.pushes().forEach(run -> record.addPushes(encodeRun(run)));
+        runs.processes().runs().forEach(run -> record.addProcesses(encodeRun(run)));
         runs.warnings()
-                .forEach(each -> record.addWarningsBuilder()
-                        .setWarning(PointsCodec.encodeWarning(each.warning()))
-                        .setTimeNanos(each.timeNanos()));
-        runs.stated()
-                .ifPresent(stated -> record.getStatedBuilder()
-                        .setSettings(RulesCodec.encodeSettings(stated.settings()))
-                        .setSource(stated.source())
-                        .setSinceNanos(stated.sinceNanos())
-                        .setLatestNanos(stated.latestNanos()));
-        runs.times().map(RunRecords::job).ifPresent(record::setTimes);
+                .forEach(warning -> record.addWarningsBuilder()
+                        .setWarning(PointsCodec.encodeWarning(warning.warning()))
+                        .setTimeNanos(warning.timeNanos()));
+        runs.pingSettings()
+                .ifPresent(pingSettings -> record.getStatedBuilder()
+                        .setSettings(RulesCodec.encodeSettings(pingSettings.settings()))
+                        .setSource(pingSettings.source())
+                        .setSinceNanos(pingSettings.sinceNanos())
+                        .setLatestNanos(pingSettings.latestNanos()));
+        runs.pushTimes().map(RunRecords::encodePushHistory).ifPresent(record::setTimes);
         return record.build();
     }
 
-    static RunHistory runsOf(RunsRecord record) {
+    static RunHistory decodeRunHistory(RunsRecord record) {
         return new RunHistory(
                 new PingHistory(
-                        record.getPingsList().stream().map(RunRecords::runOf).toList(),
+                        record.getPingsList().stream().map(RunRecords::decodeRun).toList(),
                         record.getOpenList().stream()
                                 .map(start ->
                                         new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
                                 .toList(),
                         record.getLog(),
                         record.getOutput()),
-                record.getPushesList().stream().map(RunRecords::runOf).toList(),
-                record.hasTimes() ? Optional.of(jobOf(record.getTimes())) : Optional.empty(),
+                record.getPushesList().stream().map(RunRecords::decodeRun).toList(),
+                record.hasTimes() ? Optional.of(decodePushHistory(record.getTimes())) : Optional.empty(),
                 new ProcessHistory(record.getProcessesList().stream()
-                        .map(RunRecords::runOf)
+                        .map(RunRecords::decodeRun)
                         .toList()),
                 record.getWarningsList().stream()
-                        .map(each -> new RunHistory.Warned(
-                                PointsCodec.decodeWarning(each.getWarning()), each.getTimeNanos()))
+                        .map(warning -> new RunHistory.RecordedWarning(
+                                PointsCodec.decodeWarning(warning.getWarning()), warning.getTimeNanos()))
                         .toList(),
-                record.hasStated() ? Optional.of(statedOf(record.getStated())) : Optional.empty());
+                record.hasStated() ? Optional.of(decodePingSettings(record.getStated())) : Optional.empty());
     }
 
-    private static PingSettings statedOf(RunsRecord.Stated record) {
+    private static PingSettings decodePingSettings(RunsRecord.Stated record) {
         return new PingSettings(
                 RulesCodec.decodeSettings(record.getSettings()),
                 record.getSource(),
@@ -128,41 +128,41 @@ final class RunRecords {
                 record.getLatestNanos());
     }
 
-    static byte[] ledger(JobRunCounters ledger) {
+    static byte[] encodeRunCounters(JobRunCounters counters) {
         LedgerRecord.Builder record = LedgerRecord.newBuilder()
-                .addAllCounts(ledger.counts())
-                .setLongestSeconds(ledger.longestSeconds())
-                .setHasPinged(ledger.hasPinged())
-                .setFailedAtNanos(ledger.failedAtNanos());
-        ledger.open()
+                .addAllCounts(counters.counts())
+                .setLongestSeconds(counters.longestSeconds())
+                .setHasPinged(counters.hasPinged())
+                .setFailedAtNanos(counters.failedAtNanos());
+        counters.pendingRuns()
                 .forEach(run -> record.addOpen(run.id())
                         .addOpen(run.dueNanos())
                         .addOpen(run.result().position()));
-        ledger.description()
-                .ifPresent(known -> record.setSettings(RulesCodec.encodeSettings(known.settings()))
-                        .setGroup(ByteString.copyFrom(known.key().encoded()))
-                        .setSource(known.source())
-                        .setSinceNanos(known.sinceNanos()));
+        counters.jobWideSettings()
+                .ifPresent(jobSettings -> record.setSettings(RulesCodec.encodeSettings(jobSettings.settings()))
+                        .setGroup(ByteString.copyFrom(jobSettings.key().encoded()))
+                        .setSource(jobSettings.source())
+                        .setSinceNanos(jobSettings.sinceNanos()));
         return record.build().toByteArray();
     }
 
-    static JobRunCounters ledgerOf(byte[] value) throws InvalidProtocolBufferException {
+    static JobRunCounters decodeRunCounters(byte[] value) throws InvalidProtocolBufferException {
         LedgerRecord record = LedgerRecord.parseFrom(value);
-        List<JobRunCounters.Open> open = new ArrayList<>();
+        List<JobRunCounters.PendingRun> openRuns = new ArrayList<>();
         for (int i = 0; i < record.getOpenCount(); i += 3) {
-            open.add(new JobRunCounters.Open(
+            openRuns.add(new JobRunCounters.PendingRun(
                     record.getOpen(i),
                     record.getOpen(i + 1),
                     List.of(JobRunCounters.Result.values()).get((int) record.getOpen(i + 2))));
         }
         return new JobRunCounters(
                 List.copyOf(record.getCountsList()),
-                List.copyOf(open),
+                List.copyOf(openRuns),
                 record.getLongestSeconds(),
                 record.getFailedAtNanos(),
                 record.getHasPinged(),
                 record.hasSettings()
-                        ? Optional.of(new JobRunCounters.Description(
+                        ? Optional.of(new JobRunCounters.JobWideSettings(
                                 RulesCodec.decodeSettings(record.getSettings()),
                                 GroupingKey.decode(record.getGroup().toByteArray()),
                                 record.getSource(),
@@ -170,38 +170,38 @@ final class RunRecords {
                         : Optional.empty());
     }
 
-    static byte[] refused(RefusedGroups.Entry entry) {
+    static byte[] encodeRefusedPush(RefusedGroups.Entry entry) {
         return RefusedRecord.newBuilder()
-                .setRefusal(run(entry.refusal()))
+                .setRefusal(encodeRun(entry.refusal()))
                 .setUser(entry.user())
                 .build()
                 .toByteArray();
     }
 
-    static RefusedGroups.Entry refusedOf(GroupingKey key, byte[] value) throws InvalidProtocolBufferException {
+    static RefusedGroups.Entry decodeRefusedPush(GroupingKey key, byte[] value) throws InvalidProtocolBufferException {
         RefusedRecord record = RefusedRecord.parseFrom(value);
-        return new RefusedGroups.Entry(key, runOf(record.getRefusal()), record.getUser());
+        return new RefusedGroups.Entry(key, decodeRun(record.getRefusal()), record.getUser());
     }
 
-    static GroupRecord.Remains remains(DeletedGroup.Remains remains) {
+    static GroupRecord.Remains encodeUndoState(DeletedGroup.UndoState undoState) {
         GroupRecord.Remains.Builder record = GroupRecord.Remains.newBuilder()
-                .setPlace(remains.place().name())
-                .setLedger(ByteString.copyFrom(ledger(JobRunCounters.EMPTY.with(remains.settingsOfJob()))));
-        remains.refusal().ifPresent(entry -> record.setRefusal(ByteString.copyFrom(refused(entry))));
+                .setPlace(undoState.runLocation().name())
+                .setLedger(ByteString.copyFrom(encodeRunCounters(JobRunCounters.EMPTY.with(undoState.jobWideSettings()))));
+        undoState.refusal().ifPresent(entry -> record.setRefusal(ByteString.copyFrom(encodeRefusedPush(entry))));
         return record.build();
     }
 
-    static DeletedGroup.Remains remainsOf(GroupingKey key, GroupRecord.Remains record)
+    static DeletedGroup.UndoState decodeUndoState(GroupingKey key, GroupRecord.Remains record)
             throws InvalidProtocolBufferException {
-        return new DeletedGroup.Remains(
-                DeletedGroup.Place.valueOf(record.getPlace()),
+        return new DeletedGroup.UndoState(
+                DeletedGroup.RunLocation.valueOf(record.getPlace()),
                 record.hasRefusal()
-                        ? Optional.of(refusedOf(key, record.getRefusal().toByteArray()))
+                        ? Optional.of(decodeRefusedPush(key, record.getRefusal().toByteArray()))
                         : Optional.empty(),
-                ledgerOf(record.getLedger().toByteArray()).description());
+                decodeRunCounters(record.getLedger().toByteArray()).jobWideSettings());
     }
 
-    private static RunRecord run(Run run) {
+    private static RunRecord encodeRun(Run run) {
         return RunRecord.newBuilder()
                 .setKind(run.kind().code())
                 .setTimeNanos(run.timeNanos())
@@ -214,7 +214,7 @@ final class RunRecords {
                 .build();
     }
 
-    private static Run runOf(RunRecord record) {
+    private static Run decodeRun(RunRecord record) {
         return new Run(
                 Run.Kind.of(record.getKind())
                         .orElseThrow(() -> new IllegalArgumentException("unknown kind of run: " + record.getKind())),

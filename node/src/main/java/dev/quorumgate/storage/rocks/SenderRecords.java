@@ -13,18 +13,18 @@ import dev.quorumgate.state.senders.StreamValues;
 final class SenderRecords {
     private SenderRecords() {}
 
-    static byte[] exporter(Sender sender) {
+    static byte[] encodeSender(Sender sender) {
         return ExporterRecord.newBuilder()
-                .setShare(sender.share())
+                .setShare(sender.partition())
                 .setStartNanos(sender.startNanos())
                 .setSeenNanos(sender.seenNanos())
-                .setHasReturned(sender.hasReturned())
-                .setValues(UnsafeByteOperations.unsafeWrap(sender.values().packed()))
+                .setHasReturned(sender.mayHaveBeenEvicted())
+                .setValues(UnsafeByteOperations.unsafeWrap(sender.values().packedBytes()))
                 .build()
                 .toByteArray();
     }
 
-    static Sender exporterOf(String id, byte[] value) throws InvalidProtocolBufferException {
+    static Sender decodeSender(String id, byte[] value) throws InvalidProtocolBufferException {
         ExporterRecord record = ExporterRecord.parseFrom(value);
         return new Sender(
                 Long.parseLong(id),
@@ -35,17 +35,17 @@ final class SenderRecords {
                 new StreamValues(record.getValues().toByteArray()));
     }
 
-    static byte[] forgotten(Senders.Share share) {
+    static byte[] encodeEvictionWatermark(Senders.Partition partition) {
         return ForgottenRecord.newBuilder()
-                .setStartNanos(share.forgotten().startNanos())
-                .setSeenNanos(share.forgotten().seenNanos())
+                .setStartNanos(partition.watermarks().startNanos())
+                .setSeenNanos(partition.watermarks().seenNanos())
                 .build()
                 .toByteArray();
     }
 
-    static void restoreForgotten(String share, byte[] value, ViewBuilder builder)
+    static void restoreEvictionWatermark(String partition, byte[] value, ViewBuilder builder)
             throws InvalidProtocolBufferException {
         ForgottenRecord record = ForgottenRecord.parseFrom(value);
-        builder.forgottenExporters(Integer.parseInt(share), record.getStartNanos(), record.getSeenNanos());
+        builder.addSenderEvictionTimes(Integer.parseInt(partition), record.getStartNanos(), record.getSeenNanos());
     }
 }

@@ -39,93 +39,93 @@ static final byte GONE = 17; // group tombstones
 
     private StoreKeys() {}
 
-    static byte[] meta() {
+    static byte[] metaKey() {
         return new byte[] {META};
     }
 
-    static boolean isMeta(byte[] key) {
+    static boolean isMetaKey(byte[] key) {
         return key.length == 1 && key[0] == META;
     }
 
     /** Returns the inclusive start of the key range that contains all metric name and group records. */
-    static byte[] recordsStart() {
+    static byte[] metricsRangeStart() {
         return new byte[] {NAME};
     }
 
     /** Returns the exclusive end of the key range that contains all metric name and group records. */
-    static byte[] recordsEnd() {
+    static byte[] metricsRangeEnd() {
         return new byte[] {GROUP + 1};
     }
 
-    static byte[] name(String name) {
-        return named(NAME, name);
+    static byte[] metricNameKey(String name) {
+        return buildNameKey(NAME, name);
     }
 
-    static byte[] job(String job) {
-        return named(JOB, job);
+    static byte[] jobKey(String job) {
+        return buildNameKey(JOB, job);
     }
 
-    static byte[] rules() {
+    static byte[] rulesKey() {
         return new byte[] {RULES};
     }
 
-    static byte[] backlog() {
+    static byte[] backlogKey() {
         return new byte[] {BACKLOG};
     }
 
     static byte[] idempotencyKey(UUID id) {
-        return named(IDEMPOTENCY_KEY, id.toString());
+        return buildNameKey(IDEMPOTENCY_KEY, id.toString());
     }
 
-    static byte[] proposer(String id) {
-        return named(PROPOSER, id);
+    static byte[] proposerKey(String id) {
+        return buildNameKey(PROPOSER, id);
     }
 
-    static byte[] imported(long keyHash) {
-        return named(IMPORTED, Long.toString(keyHash));
+    static byte[] importedGroupKey(long keyHash) {
+        return buildNameKey(IMPORTED, Long.toString(keyHash));
     }
 
-    static byte[] exporter(long id) {
-        return named(EXPORTER, Long.toString(id));
+    static byte[] senderKey(long id) {
+        return buildNameKey(EXPORTER, Long.toString(id));
     }
 
-    static byte[] forgotten(int share) {
-        return named(FORGOTTEN, Integer.toString(share));
+    static byte[] evictionWatermarkKey(int partition) {
+        return buildNameKey(FORGOTTEN, Integer.toString(partition));
     }
 
-    static byte[] marks(int page) {
-        return named(MARKS, Integer.toString(page));
+    static byte[] senderTombstonesKey(int page) {
+        return buildNameKey(MARKS, Integer.toString(page));
     }
 
-    static byte[] ledger(String job) {
-        return named(LEDGER, job);
+    static byte[] runCountersKey(String job) {
+        return buildNameKey(LEDGER, job);
     }
 
-    static byte[] gone(GroupingKey group) {
-        return keyed(GONE, group);
+    static byte[] groupTombstoneKey(GroupingKey group) {
+        return buildGroupKey(GONE, group);
     }
 
-    private static byte[] named(byte kind, String name) {
-        byte[] text = name.getBytes(StandardCharsets.UTF_8);
-        byte[] key = new byte[1 + text.length];
+    private static byte[] buildNameKey(byte kind, String name) {
+        byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
+        byte[] key = new byte[1 + nameBytes.length];
         key[0] = kind;
-        System.arraycopy(text, 0, key, 1, text.length);
+        System.arraycopy(nameBytes, 0, key, 1, nameBytes.length);
         return key;
     }
 
-    static byte[] group(GroupingKey group) {
-        return keyed(GROUP, group);
+    static byte[] groupKey(GroupingKey group) {
+        return buildGroupKey(GROUP, group);
     }
 
-    static byte[] deleted(GroupingKey group) {
-        return keyed(DELETED, group);
+    static byte[] deletedGroupKey(GroupingKey group) {
+        return buildGroupKey(DELETED, group);
     }
 
-    static byte[] refused(GroupingKey group) {
-        return keyed(REFUSED, group);
+    static byte[] refusedPushKey(GroupingKey group) {
+        return buildGroupKey(REFUSED, group);
     }
 
-    static byte[] deletedSeries(long deletion, GroupingKey group) {
+    static byte[] deletedSeriesKey(long deletion, GroupingKey group) {
         byte[] encoded = group.encoded();
         return ByteBuffer.allocate(1 + Long.BYTES + encoded.length + 2)
                 .put(DELETED_SERIES)
@@ -134,7 +134,7 @@ static final byte GONE = 17; // group tombstones
                 .array();
     }
 
-    private static byte[] keyed(byte kind, GroupingKey group) {
+    private static byte[] buildGroupKey(byte kind, GroupingKey group) {
         byte[] encoded = group.encoded();
         byte[] key = new byte[1 + encoded.length + 2];
         key[0] = kind;
@@ -147,14 +147,14 @@ static final byte GONE = 17; // group tombstones
      *
      * @param prefix the record key of the live or deleted group that contains the family
      */
-    static byte[] family(byte[] prefix, String name) {
-        byte[] text = name.getBytes(StandardCharsets.UTF_8);
-        byte[] key = Arrays.copyOf(prefix, prefix.length + text.length);
-        System.arraycopy(text, 0, key, prefix.length, text.length);
+    static byte[] familyKey(byte[] prefix, String name) {
+        byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
+        byte[] key = Arrays.copyOf(prefix, prefix.length + nameBytes.length);
+        System.arraycopy(nameBytes, 0, key, prefix.length, nameBytes.length);
         return key;
     }
 
-    static byte[] series(byte[] familyKey, byte[] labels) {
+    static byte[] seriesKey(byte[] familyKey, byte[] labels) {
         return ByteBuffer.allocate(familyKey.length + 1 + labels.length)
                 .put(familyKey)
                 .put(LABELS)
@@ -163,12 +163,12 @@ static final byte GONE = 17; // group tombstones
     }
 
     /** Returns the encoded labels in a series key, or null if {@code key} is a family key. */
-    static byte @Nullable [] labelsOf(byte[] groupKey, byte[] key) {
-        int end = endOfName(groupKey, key);
+    static byte @Nullable [] parseLabels(byte[] groupKey, byte[] key) {
+        int end = findFamilyNameEnd(groupKey, key);
         return end == key.length ? null : Arrays.copyOfRange(key, end + 1, key.length);
     }
 
-    private static int endOfName(byte[] groupKey, byte[] key) {
+    private static int findFamilyNameEnd(byte[] groupKey, byte[] key) {
         int end = groupKey.length;
         while (end < key.length && key[end] != LABELS) {
             end++;
@@ -176,7 +176,7 @@ static final byte GONE = 17; // group tombstones
         return end;
     }
 
-    static String nameOf(byte[] key) {
+    static String parseName(byte[] key) {
         return new String(key, 1, key.length - 1, StandardCharsets.UTF_8);
     }
 
@@ -188,7 +188,7 @@ static final byte GONE = 17; // group tombstones
         return key[0] == GROUP || key[0] == DELETED || key[0] == DELETED_SERIES;
     }
 
-    static GroupingKey groupOf(byte[] groupKey) {
+    static GroupingKey parseGroupingKey(byte[] groupKey) {
         int start = groupKey[0] == DELETED_SERIES ? 1 + Long.BYTES : 1;
         return GroupingKey.decode(Arrays.copyOfRange(groupKey, start, groupKey.length - 2));
     }
@@ -198,7 +198,7 @@ static final byte GONE = 17; // group tombstones
         return key.length > groupKey.length && Arrays.equals(key, 0, groupKey.length, groupKey, 0, groupKey.length);
     }
 
-    static String familyNameOf(byte[] groupKey, byte[] key) {
-        return new String(key, groupKey.length, endOfName(groupKey, key) - groupKey.length, StandardCharsets.UTF_8);
+    static String parseFamilyName(byte[] groupKey, byte[] key) {
+        return new String(key, groupKey.length, findFamilyNameEnd(groupKey, key) - groupKey.length, StandardCharsets.UTF_8);
     }
 }

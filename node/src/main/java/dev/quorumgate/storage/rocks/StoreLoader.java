@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 
 /** Builds a state view from a store's records, and verifies that they are complete and unmodified. Single-use. */
 public final class StoreLoader {
-    private final String name;
+    private final String storeName;
     private final String clusterId;
     private final RecordCursor records;
-    private boolean atRecord;
+    private boolean hasRecord;
 
-    private StoreLoader(String name, String clusterId, RecordCursor records) {
-        this.name = name;
+    private StoreLoader(String storeName, String clusterId, RecordCursor records) {
+        this.storeName = storeName;
         this.clusterId = clusterId;
         this.records = records;
     }
@@ -41,49 +41,49 @@ public final class StoreLoader {
     /**
      * Loads all records into a state view, and verifies the state hash.
      *
-     * @param name the store's name in error messages, such as {@code the store in '…'}
+     * @param storeName the store's name in error messages, such as {@code the store in '…'}
      * @param clusterId the cluster to which the store must belong
      * @throws CorruptStoreException if the store is corrupt or belongs to another cluster
      * @throws NewerFormatException if the store has a newer format
      */
-    public static GroupStore.Content load(String name, String clusterId, RecordCursor records) throws IOException {
+    public static GroupStore.LoadedState load(String storeName, String clusterId, RecordCursor records) throws IOException {
         try {
-            return new StoreLoader(name, clusterId, records).load();
+            return new StoreLoader(storeName, clusterId, records).load();
         } catch (InvalidProtocolBufferException
                 | IllegalArgumentException
                 | IllegalStateException
                 | IndexOutOfBoundsException e) {
-            throw new CorruptStoreException(name + " is damaged: " + e.getMessage(), e);
+            throw new CorruptStoreException(storeName + " is damaged: " + e.getMessage(), e);
         }
     }
 
-    private GroupStore.Content load() throws IOException {
+    private GroupStore.LoadedState load() throws IOException {
         advance();
-        if (!atRecord) {
-            return new GroupStore.Content(StateView.EMPTY, 0);
+        if (!hasRecord) {
+            return new GroupStore.LoadedState(StateView.EMPTY, 0);
         }
-        MetaRecord meta = meta(records.key(), records.value());
-        return new GroupStore.Content(
-                readRest().finish(StoreRecords.position(meta), meta.getLogFormat()), meta.getAppliedTerm());
+        MetaRecord meta = parseAndValidateMeta(records.key(), records.value());
+        return new GroupStore.LoadedState(
+                readRemainingRecords().build(StoreRecords.decodePosition(meta), meta.getLogFormat()), meta.getAppliedTerm());
     }
 
     /** Recomputes the state hash of deliberately modified records, and returns their log position with the new hash. */
-    public static StateView.Position rehash(String name, String clusterId, RecordCursor records) throws IOException {
-        StoreLoader loader = new StoreLoader(name, clusterId, records);
+    public static StateView.Position recomputeStateHash(String storeName, String clusterId, RecordCursor records) throws IOException {
+        StoreLoader loader = new StoreLoader(storeName, clusterId, records);
         loader.advance();
-        MetaRecord meta = loader.meta(records.key(), records.value());
-        return loader.readRest()
-                .unchecked(StoreRecords.position(meta), meta.getLogFormat())
+        MetaRecord meta = loader.parseAndValidateMeta(records.key(), records.value());
+        return loader.readRemainingRecords()
+                .buildUnverified(StoreRecords.decodePosition(meta), meta.getLogFormat())
                 .position();
     }
 
-    private ViewBuilder readRest() throws IOException {
+    private ViewBuilder readRemainingRecords() throws IOException {
         advance();
         ViewBuilder builder = new ViewBuilder();
-        restoreNames(builder);
-        while (atRecord) {
+        restoreMetricNames(builder);
+        while (hasRecord) {
             restoreGroups(builder);
-            restoreOthers(builder);
+            restoreAuxiliaryRecords(builder);
         }
         return builder;
     }
@@ -92,24 +92,24 @@ public final class StoreLoader {
      * The job data that a store contains in addition to its live groups.
      *
      * @param rules the rules document, or an empty string if there are no rules
-     * @param gone the tombstones of groups that expired or deleted themselves, but are still expected to run
-     * @param settingsOfJobs the job-wide settings stored by log format 8, by job name
+     * @param tombstones the tombstones of groups that expired or deleted themselves, but are still expected to run
+     * @param settingsByJob the job-wide settings stored by log format 8, by job name
      */
-    public record Rest(String rules, List<Group> gone, Map<String, JobRunCounters.Description> settingsOfJobs) {
+    public record JobMetadata(String rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
         /**
          * Returns the selected group tombstones, plus an empty group for each selected job that has only its settings
          * left.
          */
-        public List<Group> gone(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
-            List<Group> found =
-                    gone.stream().filter(group -> isSelected.test(group.key())).toList();
+        public List<Group> selectTombstones(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
+            List<Group> selected =
+                    tombstones.stream().filter(group -> isSelected.test(group.key())).toList();
             Set<String> jobs = new HashSet<>(storedJobs);
-            found.forEach(group -> jobs.add(group.key().job()));
-            Stream<Group> others = settingsOfJobs.values().stream()
-                    .map(JobRunCounters.Description::key)
+            selected.forEach(group -> jobs.add(group.key().job()));
+            Stream<Group> placeholders = settingsByJob.values().stream()
+                    .map(JobRunCounters.JobWideSettings::key)
                     .filter(key -> isSelected.test(key) && !jobs.contains(key.job()))
                     .map(key -> Group.empty(key, 0));
-            return Stream.concat(found.stream(), others).toList();
+            return Stream.concat(selected.stream(), placeholders).toList();
         }
     }
 
@@ -117,135 +117,135 @@ public final class StoreLoader {
      * Streams the stored groups to the consumer without building a state view, and returns the remaining job data.
      * Throws the same exceptions as {@link #load}, but cannot verify the state hash.
      */
-    public static Rest readGroups(String name, String clusterId, RecordCursor records, Consumer<Group> taker)
+    public static JobMetadata readGroups(String storeName, String clusterId, RecordCursor records, Consumer<Group> consumer)
             throws IOException {
         try {
-            return new StoreLoader(name, clusterId, records).readGroups(taker);
+            return new StoreLoader(storeName, clusterId, records).readGroups(consumer);
         } catch (InvalidProtocolBufferException
                 | IllegalArgumentException
                 | IllegalStateException
                 | IndexOutOfBoundsException e) {
-            throw new CorruptStoreException(name + " is damaged: " + e.getMessage(), e);
+            throw new CorruptStoreException(storeName + " is damaged: " + e.getMessage(), e);
         }
     }
 
-    private Rest readGroups(Consumer<Group> taker) throws IOException {
+    private JobMetadata readGroups(Consumer<Group> consumer) throws IOException {
         String rules = "";
-        List<Group> gone = new ArrayList<>();
-        Map<String, JobRunCounters.Description> settings = new TreeMap<>();
+        List<Group> tombstones = new ArrayList<>();
+        Map<String, JobRunCounters.JobWideSettings> settings = new TreeMap<>();
         advance();
-        if (atRecord) {
-            meta(records.key(), records.value());
+        if (hasRecord) {
+            parseAndValidateMeta(records.key(), records.value());
         }
-        while (atRecord) {
+        while (hasRecord) {
             byte[] key = records.key();
             if (key[0] == StoreKeys.GROUP) {
                 GroupRecord record = GroupRecord.parseFrom(records.value());
-                taker.accept(StoreRecords.groupOf(
-                        StoreKeys.groupOf(key),
+                consumer.accept(StoreRecords.decodeGroup(
+                        StoreKeys.parseGroupingKey(key),
                         record,
-                        GroupFamilies.of(familiesOf(key).finish())));
+                        GroupFamilies.of(readFamilies(key).buildFamilies())));
             } else {
                 if (key[0] == StoreKeys.RULES) {
                     rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
                 } else if (key[0] == StoreKeys.GONE) {
-                    Optional.of(gone()).filter(Group::isCheck).ifPresent(gone::add);
+                    Optional.of(readGroupTombstone()).filter(Group::isStillExpected).ifPresent(tombstones::add);
                 } else if (key[0] == StoreKeys.LEDGER) {
-                    RunRecords.ledgerOf(records.value())
-                            .description()
-                            .ifPresent(known -> settings.put(StoreKeys.nameOf(key), known));
+                    RunRecords.decodeRunCounters(records.value())
+                            .jobWideSettings()
+                            .ifPresent(jobSettings -> settings.put(StoreKeys.parseName(key), jobSettings));
                 }
                 advance();
             }
         }
-        return new Rest(rules, gone, settings);
+        return new JobMetadata(rules, tombstones, settings);
     }
 
-    private Group gone() throws IOException {
-        return StoreRecords.groupOf(
-                StoreKeys.groupOf(records.key()), GroupRecord.parseFrom(records.value()), GroupFamilies.none());
+    private Group readGroupTombstone() throws IOException {
+        return StoreRecords.decodeGroup(
+                StoreKeys.parseGroupingKey(records.key()), GroupRecord.parseFrom(records.value()), GroupFamilies.empty());
     }
 
-    private FamilyRecords familiesOf(byte[] groupKey) throws IOException {
+    private FamilyRecords readFamilies(byte[] groupKey) throws IOException {
         FamilyRecords families = new FamilyRecords(groupKey);
-        for (advance(); atRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
-            families.read(records.key(), records.value());
+        for (advance(); hasRecord && StoreKeys.isFamilyOf(groupKey, records.key()); advance()) {
+            families.readRecord(records.key(), records.value());
         }
         return families;
     }
 
     private void advance() throws IOException {
-        atRecord = records.next();
+        hasRecord = records.next();
     }
 
-    private MetaRecord meta(byte[] key, byte[] value) throws IOException {
-        if (!StoreKeys.isMeta(key)) {
-            throw new CorruptStoreException(name + " has records, but no meta record");
+    private MetaRecord parseAndValidateMeta(byte[] key, byte[] value) throws IOException {
+        if (!StoreKeys.isMetaKey(key)) {
+            throw new CorruptStoreException(storeName + " has records, but no meta record");
         }
-        MetaRecord meta = StoreRecords.meta(value);
+        MetaRecord meta = StoreRecords.decodeMeta(value);
         if (meta.getFormatVersion() > GroupStore.FORMAT_VERSION) {
-            throw new NewerFormatException(name + " has format " + meta.getFormatVersion()
+            throw new NewerFormatException(storeName + " has format " + meta.getFormatVersion()
                     + ", this program reads up to " + GroupStore.FORMAT_VERSION + "; upgrade it, the data is intact");
         }
         if (meta.getLogFormat() > LogFormat.NEWEST) {
-            throw new NewerFormatException(name + " has the result of log format " + meta.getLogFormat()
+            throw new NewerFormatException(storeName + " has the result of log format " + meta.getLogFormat()
                     + ", this program reads up to " + LogFormat.NEWEST + "; upgrade it, the data is intact");
         }
         if (!meta.getClusterId().equals(clusterId)) {
             throw new CorruptStoreException(
-                    name + " belongs to cluster " + meta.getClusterId() + ", this node to " + clusterId);
+                    storeName + " belongs to cluster " + meta.getClusterId() + ", this node to " + clusterId);
         }
         return meta;
     }
 
-    private void restoreNames(ViewBuilder builder) throws IOException {
-        for (; atRecord && records.key()[0] == StoreKeys.NAME; advance()) {
-            StoreRecords.restoreName(StoreKeys.nameOf(records.key()), records.value(), builder);
+    private void restoreMetricNames(ViewBuilder builder) throws IOException {
+        for (; hasRecord && records.key()[0] == StoreKeys.NAME; advance()) {
+            StoreRecords.restoreMetricName(StoreKeys.parseName(records.key()), records.value(), builder);
         }
     }
 
     private void restoreGroups(ViewBuilder builder) throws IOException {
-        while (atRecord && StoreKeys.hasFamilies(records.key())) {
+        while (hasRecord && StoreKeys.hasFamilies(records.key())) {
             byte[] groupKey = records.key();
             GroupRecord record = GroupRecord.parseFrom(records.value());
-            FamilyRecords families = familiesOf(groupKey);
-            GroupingKey key = StoreKeys.groupOf(groupKey);
+            FamilyRecords families = readFamilies(groupKey);
+            GroupingKey key = StoreKeys.parseGroupingKey(groupKey);
             switch (groupKey[0]) {
-                case StoreKeys.DELETED -> builder.deleted(deleted(key, record, families));
-                case StoreKeys.DELETED_SERIES -> builder.deletedSeries(deleted(key, record, families));
-                default -> builder.group(StoreRecords.groupOf(key, record, GroupFamilies.none()), families.finish());
+                case StoreKeys.DELETED -> builder.addDeletedGroup(decodeDeletedGroup(key, record, families));
+                case StoreKeys.DELETED_SERIES -> builder.addDeletedSeries(decodeDeletedGroup(key, record, families));
+                default -> builder.addGroup(StoreRecords.decodeGroup(key, record, GroupFamilies.empty()), families.buildFamilies());
             }
         }
     }
 
-    private static DeletedGroup deleted(GroupingKey key, GroupRecord record, FamilyRecords families)
+    private static DeletedGroup decodeDeletedGroup(GroupingKey key, GroupRecord record, FamilyRecords families)
             throws IOException {
-        Group group = StoreRecords.groupOf(key, record, GroupFamilies.of(families.finish()));
+        Group group = StoreRecords.decodeGroup(key, record, GroupFamilies.of(families.buildFamilies()));
         return new DeletedGroup(
                 group,
                 record.getDeletion(),
                 record.getDeletedAtNanos(),
-                record.hasRemains() ? RunRecords.remainsOf(key, record.getRemains()) : DeletedGroup.Remains.NONE);
+                record.hasRemains() ? RunRecords.decodeUndoState(key, record.getRemains()) : DeletedGroup.UndoState.NONE);
     }
 
-    private void restoreOthers(ViewBuilder builder) throws IOException {
-        for (; atRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
-            String id = StoreKeys.nameOf(records.key());
+    private void restoreAuxiliaryRecords(ViewBuilder builder) throws IOException {
+        for (; hasRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
+            String id = StoreKeys.parseName(records.key());
             switch (records.key()[0]) {
-                case StoreKeys.JOB -> builder.job(id, RunRecords.jobOf(JobRecord.parseFrom(records.value())));
+                case StoreKeys.JOB -> builder.addPushHistory(id, RunRecords.decodePushHistory(JobRecord.parseFrom(records.value())));
                 case StoreKeys.REFUSED ->
-                    builder.refused(RunRecords.refusedOf(StoreKeys.groupOf(records.key()), records.value()));
+                    builder.addRefusedGroup(RunRecords.decodeRefusedPush(StoreKeys.parseGroupingKey(records.key()), records.value()));
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), builder);
-                case StoreKeys.IDEMPOTENCY_KEY -> builder.key(RuleRecords.keyOf(id, records.value()));
-                case StoreKeys.PROPOSER -> builder.proposer(RuleRecords.proposerOf(id, records.value()));
-                case StoreKeys.EXPORTER -> builder.exporter(SenderRecords.exporterOf(id, records.value()));
-                case StoreKeys.FORGOTTEN -> SenderRecords.restoreForgotten(id, records.value(), builder);
-                case StoreKeys.MARKS -> builder.marks(Integer.parseInt(id), records.value());
-                case StoreKeys.LEDGER -> builder.ledger(id, RunRecords.ledgerOf(records.value()));
-                case StoreKeys.GONE -> builder.gone(gone());
-                case StoreKeys.BACKLOG -> builder.backlog(BacklogRecords.backlogOf(records.value()));
+                case StoreKeys.IDEMPOTENCY_KEY -> builder.addIdempotencyKey(RuleRecords.decodeIdempotencyKey(id, records.value()));
+                case StoreKeys.PROPOSER -> builder.addProposer(RuleRecords.decodeProposer(id, records.value()));
+                case StoreKeys.EXPORTER -> builder.addSender(SenderRecords.decodeSender(id, records.value()));
+                case StoreKeys.FORGOTTEN -> SenderRecords.restoreEvictionWatermark(id, records.value(), builder);
+                case StoreKeys.MARKS -> builder.addSenderTombstones(Integer.parseInt(id), records.value());
+                case StoreKeys.LEDGER -> builder.addRunCounters(id, RunRecords.decodeRunCounters(records.value()));
+                case StoreKeys.GONE -> builder.addGroupTombstone(readGroupTombstone());
+                case StoreKeys.BACKLOG -> builder.setBacklog(BacklogRecords.decodeBacklog(records.value()));
                 case StoreKeys.IMPORTED ->
-                    builder.imported(Long.parseLong(id), StoreRecords.importedOf(records.value()));
+                    builder.addImportedKey(Long.parseLong(id), StoreRecords.decodeImportedKey(records.value()));
                 default -> throw new IllegalStateException("a record has the unknown kind " + records.key()[0]);
             }
         }

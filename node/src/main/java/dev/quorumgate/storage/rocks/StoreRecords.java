@@ -31,7 +31,7 @@ final class StoreRecords {
 
     private StoreRecords() {}
 
-    static byte[] meta(int format, int logFormat, String clusterId, long term, StateView.Position position) {
+    static byte[] encodeMeta(int format, int logFormat, String clusterId, long term, StateView.Position position) {
         byte[] record = MetaRecord.newBuilder()
                 .setFormatVersion(format)
                 .setLogFormat(logFormat)
@@ -43,12 +43,12 @@ final class StoreRecords {
                 .setStateHash(position.stateHash())
                 .build()
                 .toByteArray();
-        byte[] checked = Arrays.copyOf(record, record.length + CHECKSUM_BYTES);
-        System.arraycopy(checksum(record), 0, checked, record.length, CHECKSUM_BYTES);
-        return checked;
+        byte[] withChecksum = Arrays.copyOf(record, record.length + CHECKSUM_BYTES);
+        System.arraycopy(encodeChecksum(record), 0, withChecksum, record.length, CHECKSUM_BYTES);
+        return withChecksum;
     }
 
-    private static byte[] checksum(byte[] record) {
+    private static byte[] encodeChecksum(byte[] record) {
         return MetaRecord.newBuilder().setChecksum(Hash64.of(record)).build().toByteArray();
     }
 
@@ -57,11 +57,11 @@ final class StoreRecords {
      *
      * @throws IllegalStateException if the record is corrupt
      */
-    static MetaRecord meta(byte[] value) throws InvalidProtocolBufferException {
+    static MetaRecord decodeMeta(byte[] value) throws InvalidProtocolBufferException {
         MetaRecord meta = MetaRecord.parseFrom(value);
         int end = Math.max(0, value.length - CHECKSUM_BYTES);
         boolean isValid = meta.hasChecksum()
-                ? Arrays.equals(checksum(Arrays.copyOf(value, end)), Arrays.copyOfRange(value, end, value.length))
+                ? Arrays.equals(encodeChecksum(Arrays.copyOf(value, end)), Arrays.copyOfRange(value, end, value.length))
                 // Older versions write neither a checksum nor newer fields, so an unknown field indicates a corrupt
                 // checksum.
                 : meta.getUnknownFields().asMap().isEmpty();
@@ -71,39 +71,39 @@ final class StoreRecords {
         return meta;
     }
 
-    static StateView.Position position(MetaRecord meta) {
+    static StateView.Position decodePosition(MetaRecord meta) {
         return new StateView.Position(
                 meta.getAppliedIndex(), meta.getSequence(), meta.getTimeNanos(), meta.getStateHash());
     }
 
-    static byte[] name(FamilyIndexEntry named) {
+    static byte[] encodeMetricName(FamilyIndexEntry entry) {
         NameRecord.Builder record = NameRecord.newBuilder();
-        named.help().ifPresent(record::setHelp);
-        named.unit().ifPresent(record::setUnit);
-        for (FamilyIndexEntry.Holders holders : named.holders()) {
+        entry.help().ifPresent(record::setHelp);
+        entry.unit().ifPresent(record::setUnit);
+        for (FamilyIndexEntry.TypedGroups holders : entry.groupsByType()) {
             record.addTypes(
                     HeldType.newBuilder().setType(holders.type().number()).setSince(holders.since()));
         }
         return record.build().toByteArray();
     }
 
-    static void restoreName(String name, byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
+    static void restoreMetricName(String name, byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
         NameRecord record = NameRecord.parseFrom(value);
-        List<ViewBuilder.HeldType> types = new ArrayList<>();
-        for (HeldType each : record.getTypesList()) {
-            types.add(new ViewBuilder.HeldType(type(each.getType(), name), each.getSince()));
+        List<ViewBuilder.StoredType> types = new ArrayList<>();
+        for (HeldType storedType : record.getTypesList()) {
+            types.add(new ViewBuilder.StoredType(decodeMetricType(storedType.getType(), name), storedType.getSince()));
         }
-        builder.name(
+        builder.addFamilyName(
                 name,
                 record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty(),
                 types);
     }
 
-    static byte[] deleted(DeletedGroup deleted) {
-        GroupRecord.Builder record = groupRecord(deleted.group());
-        if (!deleted.remains().equals(DeletedGroup.Remains.NONE)) {
-            record.setRemains(RunRecords.remains(deleted.remains()));
+    static byte[] encodeDeletedGroup(DeletedGroup deleted) {
+        GroupRecord.Builder record = toGroupRecord(deleted.group());
+        if (!deleted.undoState().equals(DeletedGroup.UndoState.NONE)) {
+            record.setRemains(RunRecords.encodeUndoState(deleted.undoState()));
         }
         return record.setDeletion(deleted.deletion())
                 .setDeletedAtNanos(deleted.deletedAtNanos())
@@ -111,32 +111,32 @@ final class StoreRecords {
                 .toByteArray();
     }
 
-    static byte[] group(Group group) {
-        return groupRecord(group).build().toByteArray();
+    static byte[] encodeGroup(Group group) {
+        return toGroupRecord(group).build().toByteArray();
     }
 
-    private static GroupRecord.Builder groupRecord(Group group) {
+    private static GroupRecord.Builder toGroupRecord(Group group) {
         GroupRecord.Builder record = GroupRecord.newBuilder()
-                .setSince(group.since())
+                .setSince(group.createdSequence())
                 .setPushSequence(group.pushSequence())
                 .setPushTimeNanos(group.pushTimeNanos())
                 .setFailureTimeNanos(group.failure().timeNanos())
                 .setFailureReason(group.failure().reason())
                 .setFailureSource(group.failure().source())
-                .setLastHost(group.sources().last())
-                .setHostBefore(group.sources().before())
-                .setHostReturns(group.sources().returns())
+                .setLastHost(group.sources().lastHost())
+                .setHostBefore(group.sources().previousHost())
+                .setHostReturns(group.sources().score())
                 .setRenewedNanos(group.renewedNanos())
                 .setExpired(group.isExpired())
                 .setHasExports(group.hasExports())
                 .setRenamed(group.isRenamed());
-        if (!group.pace().isEmpty()) {
-            record.setPace(RunRecords.pace(group.pace()));
+        if (!group.runIntervals().isEmpty()) {
+            record.setPace(RunRecords.encodeRunIntervals(group.runIntervals()));
         }
-        return group.runs().isEmpty() ? record : record.setRuns(RunRecords.runs(group.runs()));
+        return group.runs().isEmpty() ? record : record.setRuns(RunRecords.encodeRunHistory(group.runs()));
     }
 
-    static Group groupOf(GroupingKey key, GroupRecord record, GroupFamilies families) {
+    static Group decodeGroup(GroupingKey key, GroupRecord record, GroupFamilies families) {
         return new Group(
                 key,
                 record.getSince(),
@@ -149,16 +149,16 @@ final class StoreRecords {
                 record.getExpired(),
                 record.getHasExports(),
                 record.getRenamed(),
-                record.hasRuns() ? RunRecords.runsOf(record.getRuns()) : RunHistory.NONE,
-                record.hasPace() ? RunRecords.paceOf(record.getPace()) : RunIntervals.NONE);
+                record.hasRuns() ? RunRecords.decodeRunHistory(record.getRuns()) : RunHistory.NONE,
+                record.hasPace() ? RunRecords.decodeRunIntervals(record.getPace()) : RunIntervals.NONE);
     }
 
-    static MetricType type(int number, String name) {
+    static MetricType decodeMetricType(int number, String name) {
         return MetricType.ofNumber(number)
                 .orElseThrow(() -> new IllegalStateException("'" + name + "' has the unknown type " + number));
     }
 
-    static byte[] imported(ImportedKeys.Entry entry) {
+    static byte[] encodeImportedKey(ImportedKeys.Entry entry) {
         return ImportedRecord.newBuilder()
                 .setDeletedAtNanos(entry.deletedAtNanos())
                 .setSequence(entry.sequence())
@@ -166,7 +166,7 @@ final class StoreRecords {
                 .toByteArray();
     }
 
-    static ImportedKeys.Entry importedOf(byte[] value) throws InvalidProtocolBufferException {
+    static ImportedKeys.Entry decodeImportedKey(byte[] value) throws InvalidProtocolBufferException {
         ImportedRecord record = ImportedRecord.parseFrom(value);
         return new ImportedKeys.Entry(record.getDeletedAtNanos(), record.getSequence());
     }

@@ -9,28 +9,28 @@ import org.rocksdb.RocksIterator;
 
 /** Iterates once over all records of an open database. */
 final class StoreScan implements RecordCursor, Closeable {
-    private final String name;
-    private final ReadOptions once = new ReadOptions().setFillCache(false);
+    private final String storeName;
+    private final ReadOptions readOptions = new ReadOptions().setFillCache(false);
     private final RocksIterator records;
-    private boolean begun;
+    private boolean isStarted;
 
     /**
      * Creates a cursor that is positioned before the first record.
      *
-     * @param name the store's name in error messages, such as {@code the store in '…'}
+     * @param storeName the store's name in error messages, such as {@code the store in '…'}
      */
-    StoreScan(String name, RocksDB database) {
-        this.name = name;
-        this.records = database.newIterator(once);
+    StoreScan(String storeName, RocksDB database) {
+        this.storeName = storeName;
+        this.records = database.newIterator(readOptions);
     }
 
     @Override
     public boolean next() throws IOException {
-        if (begun) {
+        if (isStarted) {
             records.next();
         } else {
             records.seekToFirst();
-            begun = true;
+            isStarted = true;
         }
         if (records.isValid()) {
             return true;
@@ -39,7 +39,7 @@ final class StoreScan implements RecordCursor, Closeable {
             records.status();
             return false;
         } catch (RocksDBException e) {
-            throw CorruptStoreException.ofReading(name, e);
+            throw CorruptStoreException.fromReadError(storeName, e);
         }
     }
 
@@ -56,6 +56,6 @@ final class StoreScan implements RecordCursor, Closeable {
     @Override
     public void close() {
         records.close();
-        once.close();
+        readOptions.close();
     }
 }

@@ -20,7 +20,7 @@ public final class StoreWriter implements Closeable {
     private final String clusterId;
     private final Options options;
     private final RocksDB database;
-    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions noWalOptions = new WriteOptions().setDisableWAL(true);
 
     private StoreWriter(String clusterId, Options options, RocksDB database) {
         this.clusterId = clusterId;
@@ -31,37 +31,37 @@ public final class StoreWriter implements Closeable {
     /**
      * Opens a writer on a temporary database.
      *
-     * @param scratch an empty working directory, which can be deleted afterwards
+     * @param workDirectory an empty working directory, which can be deleted afterwards
      * @param clusterId the cluster ID to write to the meta record
      */
-    public static StoreWriter open(Path scratch, String clusterId) throws IOException {
-        Files.createDirectories(scratch);
-        NativeLibrary.load(scratch);
-        Options options = RocksSettings.options();
+    public static StoreWriter open(Path workDirectory, String clusterId) throws IOException {
+        Files.createDirectories(workDirectory);
+        NativeLibrary.load(workDirectory);
+        Options options = RocksSettings.createOptions();
         try {
-            return new StoreWriter(clusterId, options, RocksDB.open(options, scratch.toString()));
+            return new StoreWriter(clusterId, options, RocksDB.open(options, workDirectory.toString()));
         } catch (RocksDBException e) {
             options.close();
-            throw new IOException("cannot write a store in '" + scratch + "': " + e.getMessage(), e);
+            throw new IOException("cannot write a store in '" + workDirectory + "': " + e.getMessage(), e);
         }
     }
 
     public void put(byte[] key, byte[] value) throws IOException {
         try {
-            database.put(unlogged, key, StoreKeys.isMeta(key) ? ofThisCluster(value) : value);
+            database.put(noWalOptions, key, StoreKeys.isMetaKey(key) ? replaceClusterId(value) : value);
         } catch (RocksDBException e) {
             throw new IOException("cannot write a store: " + e.getMessage(), e);
         }
     }
 
-    private byte[] ofThisCluster(byte[] value) throws InvalidProtocolBufferException {
-        MetaRecord meta = StoreRecords.meta(value);
-        return StoreRecords.meta(
+    private byte[] replaceClusterId(byte[] value) throws InvalidProtocolBufferException {
+        MetaRecord meta = StoreRecords.decodeMeta(value);
+        return StoreRecords.encodeMeta(
                 meta.getFormatVersion(),
                 meta.getLogFormat(),
                 clusterId,
                 meta.getAppliedTerm(),
-                StoreRecords.position(meta));
+                StoreRecords.decodePosition(meta));
     }
 
     /** Flushes all records, and creates the finished store in {@code target}, which must not exist. */
@@ -75,7 +75,7 @@ public final class StoreWriter implements Closeable {
 
     @Override
     public void close() {
-        unlogged.close();
+        noWalOptions.close();
         database.close();
         options.close();
     }

@@ -48,37 +48,37 @@ final class ViewWriter {
             StateView base = before;
             if (after.byKey().size() < before.byKey().size() / 2) {
                 // Write one range deletion instead of one deletion per removed record.
-                batch.deleteRange(StoreKeys.recordsStart(), StoreKeys.recordsEnd());
+                batch.deleteRange(StoreKeys.metricsRangeStart(), StoreKeys.metricsRangeEnd());
                 base = StateView.EMPTY;
             }
-            writeChanges(base, after);
+            writeNamesAndGroups(base, after);
             writeHistory(before.history(), after.history());
-            writeLedgers(before.history(), after.history());
+            writeCountersAndTombstones(before.history(), after.history());
             writeSenders(before.history().senders(), after.history().senders());
             if (!after.rules().equals(before.rules())) {
-                put(StoreKeys.rules(), RuleRecords.rules(after.rules()));
+                putOrDelete(StoreKeys.rulesKey(), RuleRecords.encodeRules(after.rules()));
             }
             if (!after.backlog().equals(before.backlog())) {
-                put(StoreKeys.backlog(), BacklogRecords.backlog(after.backlog()));
+                putOrDelete(StoreKeys.backlogKey(), BacklogRecords.encodeBacklog(after.backlog()));
             }
             database.write(options, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (RocksDBException e) {
-            throw failure(e);
+            throw toIoException(e);
         }
     }
 
-    private void writeChanges(StateView before, StateView after) {
-        after.byName().visitDifferences(before.byName(), (name, old, now) -> {
-            if (old == null || now == null || now.differsInRecord(old)) {
-                put(StoreKeys.name(name), now == null ? null : StoreRecords.name(now));
+    private void writeNamesAndGroups(StateView before, StateView after) {
+        after.byName().visitDifferences(before.byName(), (name, old, current) -> {
+            if (old == null || current == null || current.differsInStoredFields(old)) {
+                putOrDelete(StoreKeys.metricNameKey(name), current == null ? null : StoreRecords.encodeMetricName(current));
             }
         });
-        after.byKey().visitDifferences(before.byKey(), (group, old, now) -> {
-            byte[] key = StoreKeys.group(group);
-            put(key, now == null ? null : StoreRecords.group(now));
-            writeFamilies(key, old, now);
+        after.byKey().visitDifferences(before.byKey(), (group, old, current) -> {
+            byte[] key = StoreKeys.groupKey(group);
+            putOrDelete(key, current == null ? null : StoreRecords.encodeGroup(current));
+            writeFamilies(key, old, current);
         });
     }
 
@@ -86,73 +86,73 @@ final class ViewWriter {
         after.jobs()
                 .visitDifferences(
                         before.jobs(),
-                        (job, old, now) -> put(
-                                StoreKeys.job(job),
-                                now == null ? null : RunRecords.job(now).toByteArray()));
-        after.refused()
+                        (job, old, current) -> putOrDelete(
+                                StoreKeys.jobKey(job),
+                                current == null ? null : RunRecords.encodePushHistory(current).toByteArray()));
+        after.refusedGroups()
                 .byKey()
                 .visitDifferences(
-                        before.refused().byKey(),
-                        (group, old, now) ->
-                                put(StoreKeys.refused(group), now == null ? null : RunRecords.refused(now)));
-        after.keys()
+                        before.refusedGroups().byKey(),
+                        (group, old, current) ->
+                                putOrDelete(StoreKeys.refusedPushKey(group), current == null ? null : RunRecords.encodeRefusedPush(current)));
+        after.idempotencyKeys()
                 .byId()
                 .visitDifferences(
-                        before.keys().byId(),
-                        (id, old, now) -> put(StoreKeys.idempotencyKey(id), now == null ? null : RuleRecords.key(now)));
+                        before.idempotencyKeys().byId(),
+                        (id, old, current) -> putOrDelete(StoreKeys.idempotencyKey(id), current == null ? null : RuleRecords.encodeIdempotencyKey(current)));
         after.batches()
                 .proposers()
                 .visitDifferences(
                         before.batches().proposers(),
-                        (id, old, now) -> put(StoreKeys.proposer(id), now == null ? null : RuleRecords.proposer(now)));
+                        (id, old, current) -> putOrDelete(StoreKeys.proposerKey(id), current == null ? null : RuleRecords.encodeProposer(current)));
         after.imports()
                 .byKeyHash()
                 .visitDifferences(
                         before.imports().byKeyHash(),
-                        (hash, old, now) ->
-                                put(StoreKeys.imported(hash), now == null ? null : StoreRecords.imported(now)));
+                        (hash, old, current) ->
+                                putOrDelete(StoreKeys.importedGroupKey(hash), current == null ? null : StoreRecords.encodeImportedKey(current)));
         after.trash()
                 .byKey()
                 .visitDifferences(
-                        before.trash().byKey(), (group, old, now) -> writeDeleted(StoreKeys.deleted(group), old, now));
-        after.trash().series().visitDifferences(before.trash().series(), (id, old, now) -> {
-            GroupingKey group = Objects.requireNonNull(now == null ? old : now).key();
-            writeDeleted(StoreKeys.deletedSeries(id, group), old, now);
+                        before.trash().byKey(), (group, old, current) -> writeDeletedGroup(StoreKeys.deletedGroupKey(group), old, current));
+        after.trash().series().visitDifferences(before.trash().series(), (id, old, current) -> {
+            GroupingKey group = Objects.requireNonNull(current == null ? old : current).key();
+            writeDeletedGroup(StoreKeys.deletedSeriesKey(id, group), old, current);
         });
     }
 
-    private void writeLedgers(History before, History after) {
-        after.ledgers()
+    private void writeCountersAndTombstones(History before, History after) {
+        after.runCounters()
                 .byJob()
                 .visitDifferences(
-                        before.ledgers().byJob(),
-                        (job, old, now) -> put(StoreKeys.ledger(job), now == null ? null : RunRecords.ledger(now)));
-        after.gone()
+                        before.runCounters().byJob(),
+                        (job, old, current) -> putOrDelete(StoreKeys.runCountersKey(job), current == null ? null : RunRecords.encodeRunCounters(current)));
+        after.tombstones()
                 .byKey()
                 .visitDifferences(
-                        before.gone().byKey(),
-                        (group, old, now) -> put(StoreKeys.gone(group), now == null ? null : StoreRecords.group(now)));
+                        before.tombstones().byKey(),
+                        (group, old, current) -> putOrDelete(StoreKeys.groupTombstoneKey(group), current == null ? null : StoreRecords.encodeGroup(current)));
     }
 
     private void writeSenders(Senders before, Senders after) {
-        after.marks()
+        after.tombstones()
                 .pages()
-                .visitDifferences(before.marks().pages(), (page, old, now) -> put(StoreKeys.marks(page), now));
+                .visitDifferences(before.tombstones().pages(), (page, old, current) -> putOrDelete(StoreKeys.senderTombstonesKey(page), current));
         after.byId()
                 .visitDifferences(
                         before.byId(),
-                        (id, old, now) ->
-                                put(StoreKeys.exporter(id), now == null ? null : SenderRecords.exporter(now)));
-        after.shares()
+                        (id, old, current) ->
+                                putOrDelete(StoreKeys.senderKey(id), current == null ? null : SenderRecords.encodeSender(current)));
+        after.partitions()
                 .visitDifferences(
-                        before.shares(),
-                        (share, old, now) ->
-                                put(StoreKeys.forgotten(share), now == null ? null : SenderRecords.forgotten(now)));
+                        before.partitions(),
+                        (partition, old, current) ->
+                                putOrDelete(StoreKeys.evictionWatermarkKey(partition), current == null ? null : SenderRecords.encodeEvictionWatermark(current)));
     }
 
-    private void writeDeleted(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup now) {
-        put(key, now == null ? null : StoreRecords.deleted(now));
-        writeFamilies(key, old == null ? null : old.group(), now == null ? null : now.group());
+    private void writeDeletedGroup(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup current) {
+        putOrDelete(key, current == null ? null : StoreRecords.encodeDeletedGroup(current));
+        writeFamilies(key, old == null ? null : old.group(), current == null ? null : current.group());
     }
 
     /**
@@ -164,14 +164,14 @@ final class ViewWriter {
         familiesOf(after)
                 .visitDifferences(
                         familiesOf(before),
-                        (name, old, now) -> FamilyRecords.write(StoreKeys.family(groupKey, name), old, now, this::put));
+                        (name, old, current) -> FamilyRecords.writeChanges(StoreKeys.familyKey(groupKey, name), old, current, this::putOrDelete));
     }
 
     private static GroupFamilies familiesOf(@Nullable Group group) {
-        return group == null ? GroupFamilies.none() : group.families();
+        return group == null ? GroupFamilies.empty() : group.families();
     }
 
-    private void put(byte[] key, byte @Nullable [] value) {
+    private void putOrDelete(byte[] key, byte @Nullable [] value) {
         try {
             if (value == null) {
                 batch.delete(key);
@@ -183,11 +183,11 @@ final class ViewWriter {
                 batch.clear();
             }
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(failure(e));
+            throw new UncheckedIOException(toIoException(e));
         }
     }
 
-    private IOException failure(RocksDBException cause) {
+    private IOException toIoException(RocksDBException cause) {
         return new IOException(
                 "cannot write to the store in '" + database.getName() + "': " + cause.getMessage(), cause);
     }

@@ -24,18 +24,18 @@ public final class WorkingCopy {
      * Replaces the target directory with a copy of the checkpoint, or with an empty directory if there is no
      * checkpoint.
      */
-    public static void make(Optional<Path> checkpoint, Path live) throws IOException {
-        delete(live);
-        Files.createDirectories(live);
+    public static void create(Optional<Path> checkpoint, Path target) throws IOException {
+        deleteRecursively(target);
+        Files.createDirectories(target);
         if (checkpoint.isEmpty()) {
             return;
         }
-        for (Path file : filesIn(checkpoint.get())) {
+        for (Path file : listFiles(checkpoint.get())) {
             String name = file.getFileName().toString();
             if (name.endsWith(TABLE_SUFFIX)) {
-                linkOrCopy(file, live.resolve(name)); // SST files are immutable
+                linkOrCopy(file, target.resolve(name)); // SST files are immutable
             } else if (!name.endsWith(DIGEST_SUFFIX)) {
-                Files.copy(file, live.resolve(name)); // RocksDB modifies these files
+                Files.copy(file, target.resolve(name)); // RocksDB modifies these files
             }
         }
     }
@@ -53,7 +53,7 @@ public final class WorkingCopy {
     }
 
     /** Deletes a directory and its content, if it exists. */
-    public static void delete(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
@@ -75,7 +75,7 @@ public final class WorkingCopy {
         });
     }
 
-    private static List<Path> filesIn(Path directory) throws IOException {
+    private static List<Path> listFiles(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isRegularFile).sorted().toList();
         }

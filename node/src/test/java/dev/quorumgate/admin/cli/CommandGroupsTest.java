@@ -10,7 +10,7 @@ class CommandGroupsTest {
     private static final Pattern GROUP = Pattern.compile("(?m)^\\w.* Commands:\n((?:  .*\n)+)");
 
     @Test
-    void everyCommandIsInExactlyOneGroup() {
+    void everyCommandIsInExactlyOneHelpSection() {
         List<String> groups = GROUP.matcher(Cli.usage())
                 .results()
                 .map(group -> group.group(1))
@@ -20,16 +20,16 @@ class CommandGroupsTest {
         assertThat(groups.stream()
                         .flatMap(String::lines)
                         .map(line -> line.strip().split(" ", 2)[0]))
-                .containsExactlyInAnyOrderElementsOf(Cli.tree().getSubcommands().keySet());
+                .containsExactlyInAnyOrderElementsOf(Cli.buildCommandTree().getSubcommands().keySet());
     }
 
     @Test
-    void theHelpStartsWithWhatTheProductIs() {
+    void helpStartsWithProductDescription() {
         assertThat(Cli.usage()).startsWith("Quorumgate is a highly available, drop-in Prometheus Pushgateway");
     }
 
     @Test
-    void noLineIsWiderThanTheHelpOfACommand() {
+    void helpLinesFitIn120Columns() {
         assertThat(Cli.usage().lines()).allMatch(line -> line.length() <= 120);
     }
 }

@@ -19,8 +19,8 @@ class SubcommandFinderTest {
             --endpoints a:1 stauts                   | stauts --endpoints a:1
             --endpoints a:1 help member              | help --endpoints a:1 member
             """)
-    void theWordsOfACommandMoveBeforeItsFlags(String given, String meant) {
-        assertThat(SubcommandFinder.first(List.of(given.split(" ")))).containsExactly(meant.split(" "));
+    void movesSubcommandNamesBeforeFlags(String arguments, String expected) {
+        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" ")))).containsExactly(expected.split(" "));
     }
 
     @ParameterizedTest
@@ -34,7 +34,7 @@ class SubcommandFinderTest {
                 "member --help",
                 "--endpoints"
             })
-    void otherArgumentsStayAsTheyAre(String given) {
-        assertThat(SubcommandFinder.first(List.of(given.split(" ")))).containsExactly(given.split(" "));
+    void keepsArgumentOrderIfNoSubcommandFollowsFlags(String arguments) {
+        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" ")))).containsExactly(arguments.split(" "));
     }
 }

@@ -46,19 +46,19 @@ import org.junit.jupiter.api.Test;
  * <p>Method: use real gRPC, with backup sources that the test controls.
  */
 class BackupCallsTest {
-    private static final long LARGE = 200L << 20;
+    private static final long LARGE_BACKUP_BYTES = 200L << 20;
     /** The deadline for RPCs whose caller sets no deadline. */
-    private static final Duration SHORT = Duration.ofMillis(500);
+    private static final Duration DEFAULT_DEADLINE = Duration.ofMillis(500);
 
     private final AtomicLong written = new AtomicLong();
-    private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
-    private Source source = (out, allowStale) -> {};
+    private final CompletableFuture<Throwable> writeFailure = new CompletableFuture<>();
+    private BackupStub source = (out, allowStale) -> {};
     private final BackupCalls calls = new BackupCalls((out, allowStale) -> {
         source.writeTo(out, allowStale);
         return 0;
     });
-    private final BoundedRpcExecutor budget = new BoundedRpcExecutor(new GrpcErrors(() -> "c1"));
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final BoundedRpcExecutor executor = new BoundedRpcExecutor(new GrpcErrors(() -> "c1"));
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private Server server;
     private ManagedChannel channel;
 
@@ -70,11 +70,11 @@ class BackupCallsTest {
                         new AdminServiceGrpc.AdminServiceImplBase() {
                             @Override
                             public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-                                budget.streamLong(observer, (timeout, out) -> calls.save(request.getAllowStale(), out));
+                                executor.runLongStreaming(observer, (timeout, out) -> calls.streamBackup(request.getAllowStale(), out));
                             }
                         },
                         new DefaultDeadlineInterceptor(
-                                Map.of(AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), SHORT), clock)))
+                                Map.of(AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), DEFAULT_DEADLINE), scheduler)))
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
@@ -84,87 +84,87 @@ class BackupCallsTest {
 
     @AfterEach
     void stop() {
-        budget.close();
-        clock.shutdownNow();
+        executor.close();
+        scheduler.shutdownNow();
         channel.shutdownNow();
         server.shutdownNow();
     }
 
     @Test
-    void sendsWhatTheSourceWrites() throws IOException {
+    void streamsAllBackupBytes() throws IOException {
         source = (out, allowStale) -> {
             out.write(allowStale ? 1 : 0);
-            out.write(new byte[3 * ChunkedOutputStream.PART_BYTES]);
+            out.write(new byte[3 * ChunkedOutputStream.CHUNK_BYTES]);
             out.write(new byte[] {7});
         };
 
         ByteArrayOutputStream received = new ByteArrayOutputStream();
-        for (Iterator<BackupPart> parts = save(true); parts.hasNext(); ) {
+        for (Iterator<BackupPart> parts = saveBackup(true); parts.hasNext(); ) {
             parts.next().getBytes().writeTo(received);
         }
 
         byte[] bytes = received.toByteArray();
-        assertThat(bytes).hasSize(3 * ChunkedOutputStream.PART_BYTES + 2);
+        assertThat(bytes).hasSize(3 * ChunkedOutputStream.CHUNK_BYTES + 2);
         assertThat(List.of(bytes[0], bytes[bytes.length - 1])).containsExactly((byte) 1, (byte) 7);
     }
 
     @Test
-    void waitsForASlowReceiver() {
-        source = this::writeMuch;
+    void appliesBackpressureForSlowClient() {
+        source = this::writeLargeBackup;
 
-        Iterator<BackupPart> parts = save(false);
+        Iterator<BackupPart> parts = saveBackup(false);
         long bytes = parts.next().getBytes().size();
-        await().during(500, TimeUnit.MILLISECONDS).until(() -> written.get() < LARGE / 10);
+        await().during(500, TimeUnit.MILLISECONDS).until(() -> written.get() < LARGE_BACKUP_BYTES / 10);
 
         while (parts.hasNext()) {
             bytes += parts.next().getBytes().size();
         }
-        assertThat(bytes).isEqualTo(LARGE);
+        assertThat(bytes).isEqualTo(LARGE_BACKUP_BYTES);
     }
 
     @Test
-    void endsWhenTheReceiverDisconnectsAndServesTheNext() {
-        source = this::writeMuch;
+    void abortsOnDisconnectAndServesNextClient() {
+        source = this::writeLargeBackup;
         Context.CancellableContext caller = Context.current().withCancellation();
-        caller.run(() -> save(false).next());
+        caller.run(() -> saveBackup(false).next());
 
         caller.cancel(null);
 
-        assertThat(broken)
+        assertThat(writeFailure)
                 .succeedsWithin(30, TimeUnit.SECONDS)
                 .satisfies(
-                        failure -> assertThat(failure).isInstanceOf(FlowControlledStream.NobodyListensException.class));
+                        failure -> assertThat(failure).isInstanceOf(FlowControlledStream.CallAbandonedException.class));
         source = (out, allowStale) -> out.write(1);
-        await().ignoreExceptions().until(() -> save(false).next().getBytes().size() == 1);
+        await().ignoreExceptions().until(() -> saveBackup(false).next().getBytes().size() == 1);
     }
 
     @Test
-    void endsWhenTheReceiverMissesTheDeadline() {
-        source = this::writeMuch;
+    void abortsWhenClientMissesDeadline() {
+        source = this::writeLargeBackup;
         Iterator<BackupPart> parts =
                 AdminServiceGrpc.newBlockingStub(channel).saveBackup(SaveBackupRequest.getDefaultInstance());
         parts.next();
 
-        assertThat(broken)
+        assertThat(writeFailure)
                 .succeedsWithin(30, TimeUnit.SECONDS)
                 .satisfies(
-                        failure -> assertThat(failure).isInstanceOf(FlowControlledStream.NobodyListensException.class));
+                        failure -> assertThat(failure).isInstanceOf(FlowControlledStream.CallAbandonedException.class));
 
         source = (out, allowStale) -> out.write(1);
-        await().ignoreExceptions().until(() -> save(false).next().getBytes().size() == 1);
+        await().ignoreExceptions().until(() -> saveBackup(false).next().getBytes().size() == 1);
         assertThatThrownBy(() -> parts.forEachRemaining(part -> {}))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
-                        end -> assertThat(end.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
+                        error -> assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
     }
 
     @Test
-    void allowsOneAtATime() {
-        source = this::writeMuch;
-        Iterator<BackupPart> first = save(false);
+    void rejectsConcurrentBackup() {
+        source = this::writeLargeBackup;
+        Iterator<BackupPart> first = saveBackup(false);
         first.next();
 
-        assertThatThrownBy(() -> save(false).next())
+        assertThatThrownBy(() -> saveBackup(false).next())
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         refusal -> assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED))
@@ -172,36 +172,36 @@ class BackupCallsTest {
     }
 
     @Test
-    void explainsWhyThereIsNone() {
+    void reportsQuorumLossToClient() {
         source = (out, allowStale) -> {
             throw new NoQuorumException("n2 and n3 do not answer", 3, List.of("n2", "n3"));
         };
 
-        assertThatThrownBy(() -> save(false).next())
+        assertThatThrownBy(() -> saveBackup(false).next())
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("n2 and n3 do not answer");
     }
 
-    private Iterator<BackupPart> save(boolean allowStale) {
+    private Iterator<BackupPart> saveBackup(boolean allowStale) {
         return AdminServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .saveBackup(
                         SaveBackupRequest.newBuilder().setAllowStale(allowStale).build());
     }
 
-    private void writeMuch(java.io.OutputStream out, boolean allowStale) throws IOException {
-        byte[] some = new byte[64 << 10];
+    private void writeLargeBackup(java.io.OutputStream out, boolean allowStale) throws IOException {
+        byte[] chunk = new byte[64 << 10];
         try {
-            while (written.addAndGet(some.length) <= LARGE) {
-                out.write(some);
+            while (written.addAndGet(chunk.length) <= LARGE_BACKUP_BYTES) {
+                out.write(chunk);
             }
         } catch (IOException | RuntimeException e) {
-            broken.complete(e);
+            writeFailure.complete(e);
             throw e;
         }
     }
 
-    private interface Source {
+    private interface BackupStub {
         void writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException;
     }
 }

@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 /** A fake {@link ClusterAdmin} whose members have the state that the test sets, and respond immediately. */
 public class FakeCluster implements ClusterAdmin {
     /** The group digests of each voter, in grouping key order. */
-    public final Map<String, List<GroupDigest>> held = new TreeMap<>();
+    public final Map<String, List<GroupDigest>> digestsByVoter = new TreeMap<>();
 
     /** The names of the non-voters, which store no groups. */
     public final Set<String> nonVoters = new TreeSet<>();
 
     /** The names of the members that do not respond. */
-    final Set<String> silent = new TreeSet<>();
+    final Set<String> unreachable = new TreeSet<>();
 
     final Set<String> drained = new TreeSet<>();
 
@@ -40,105 +40,105 @@ public class FakeCluster implements ClusterAdmin {
     final Set<String> unhealthy = new TreeSet<>();
 
     /** The name of the member that reports the leader role. */
-    String leading = "";
+    String reportedLeader = "";
 
     /** The names of the members on an older version, whose reports have no stop state. */
-    final Set<String> older = new TreeSet<>();
+    final Set<String> oldVersionMembers = new TreeSet<>();
 
     private final Map<String, StopPermission> permissions = new TreeMap<>();
 
     /** The verification result sent to each member: true if the member's state matches the majority's. */
-    final Map<String, Boolean> told = new TreeMap<>();
+    final Map<String, Boolean> comparisonResults = new TreeMap<>();
 
     /**
      * The number of upcoming reports in which another node's barrier entry has superseded this node's barrier entry.
      */
-    int otherMarks;
+    int competingBarriers;
 
-    boolean forgetful;
+    boolean hasLostBarrierView;
     private long index = 100;
 
     @Override
     public ClusterConfiguration configuration() {
-        return new ClusterConfiguration(1, members(held.keySet()), members(nonVoters));
+        return new ClusterConfiguration(1, toMembers(digestsByVoter.keySet()), toMembers(nonVoters));
     }
 
-    private static List<Member> members(Set<String> names) {
+    private static List<Member> toMembers(Set<String> names) {
         return names.stream().map(FakeCluster::member).toList();
     }
 
     @Override
-    public CompletableFuture<Long> mark(Duration timeout) {
+    public CompletableFuture<Long> appendBarrier(Duration timeout) {
         return CompletableFuture.completedFuture(++index);
     }
 
     @Override
-    public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout) {
-        if (silent.contains(member.name())) {
+    public CompletableFuture<NodeReport> fetchReport(Member member, long appliedIndex, Duration timeout) {
+        if (unreachable.contains(member.name())) {
             return CompletableFuture.failedFuture(new IOException(member.name() + " is silent"));
         }
-        long marked = index;
-        if (otherMarks > 0) {
-            otherMarks--;
-            marked++;
+        long barrierIndex = index;
+        if (competingBarriers > 0) {
+            competingBarriers--;
+            barrierIndex++;
         }
-        List<GroupDigest> groups = held(member);
+        List<GroupDigest> groups = storedDigests(member);
         long hash = groups.stream().mapToLong(GroupDigest::hash).sum();
-        return CompletableFuture.completedFuture(report(member, marked, hash, groups.size()));
+        return CompletableFuture.completedFuture(buildReport(member, barrierIndex, hash, groups.size()));
     }
 
     @Override
-    public Iterator<GroupDigest> digestsOf(Member member, long at, Duration timeout) throws IOException {
-        if (forgetful) {
-            throw new IOException(member.name() + " does not keep what it had at log index " + at);
+    public Iterator<GroupDigest> fetchGroupDigests(Member member, long logIndex, Duration timeout) throws IOException {
+        if (hasLostBarrierView) {
+            throw new IOException(member.name() + " does not keep what it had at log index " + logIndex);
         }
-        return held(member).iterator();
+        return storedDigests(member).iterator();
     }
 
     @Override
-    public void sendComparison(Member member, boolean holdsTheSame, long at) {
-        told.put(member.name(), holdsTheSame);
+    public void sendVerificationResult(Member member, boolean matchesMajority, long logIndex) {
+        comparisonResults.put(member.name(), matchesMajority);
     }
 
-    private List<GroupDigest> held(Member member) {
-        return held.getOrDefault(member.name(), List.of());
+    private List<GroupDigest> storedDigests(Member member) {
+        return digestsByVoter.getOrDefault(member.name(), List.of());
     }
 
-    private NodeReport report(Member member, long marked, long hash, int groups) {
+    private NodeReport buildReport(Member member, long barrierIndex, long hash, int groups) {
         return new NodeReport(dev.quorumgate.proto.admin.NodeReport.newBuilder()
-                .setMember(member.toMessage())
+                .setMember(member.toProto())
                 .setVersion("1")
-                .setRole(role(member.name()))
+                .setRole(roleOf(member.name()))
                 .setTerm(1)
-                .setCommitIndex(marked)
-                .setAppliedIndex(marked)
+                .setCommitIndex(barrierIndex)
+                .setAppliedIndex(barrierIndex)
                 .setConfigurationIndex(configuration().index())
                 .addAllVoters(
-                        configuration().voters().stream().map(Member::toMessage).toList())
+                        configuration().voters().stream().map(Member::toProto).toList())
                 .addAllNonVoters(configuration().nonVoters().stream()
-                        .map(Member::toMessage)
+                        .map(Member::toProto)
                         .toList())
                 .setDrained(drained.contains(member.name()))
                 .setStopState(
-                        older.contains(member.name())
+                        oldVersionMembers.contains(member.name())
                                 ? StopState.STOP_STATE_UNSPECIFIED
-                                : permissionOf(member.name()).state())
-                .setMarkedIndex(marked)
+                                : stopPermissionOf(member.name()).state())
+                .setMarkedIndex(barrierIndex)
                 .setMarkedHash(hash)
                 .setMarkedGroups(groups)
-                .addAllFollowers(followers(member))
+                .addAllFollowers(followersOf(member))
                 .build());
     }
 
-    private Role role(String name) {
+    private Role roleOf(String name) {
         if (unhealthy.contains(name)) {
             return Role.SILENT;
         }
-        return name.equals(leading) ? Role.LEADER : Role.FOLLOWER;
+        return name.equals(reportedLeader) ? Role.LEADER : Role.FOLLOWER;
     }
 
-    private List<Follower> followers(Member leader) {
-        return configuration().all().stream()
+    private List<Follower> followersOf(Member leader) {
+        return configuration().allMembers().stream()
                 .filter(member -> leader.equals(self()) && !member.equals(leader))
                 .map(member ->
                         Follower.newBuilder().setPeerId(member.id().toString()).build())
@@ -165,13 +165,13 @@ public class FakeCluster implements ClusterAdmin {
     }
 
     @Override
-    public NodeReport report() {
+    public NodeReport localReport() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<Member> confirmedLeader(Duration timeout) {
-        return 2 * silent.size() < held.size()
+    public CompletableFuture<Member> findConfirmedLeader(Duration timeout) {
+        return 2 * unreachable.size() < digestsByVoter.size()
                 ? CompletableFuture.completedFuture(self())
                 : CompletableFuture.failedFuture(new IOException("there is no majority"));
     }
@@ -193,25 +193,25 @@ public class FakeCluster implements ClusterAdmin {
 
     @Override
     public StopPermission stopPermission() {
-        return permissionOf(self().name());
+        return stopPermissionOf(self().name());
     }
 
-    public StopPermission permissionOf(String name) {
+    public StopPermission stopPermissionOf(String name) {
         return permissions.computeIfAbsent(name, any -> new StopPermission());
     }
 
     @Override
-    public boolean recheck(Alarm alarm, boolean dryRun) {
+    public boolean recheckAlarm(Alarm alarm, boolean dryRun) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<Long> snapshot(Duration timeout) {
+    public CompletableFuture<Long> takeSnapshot(Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<ClusterView> survey() {
-        return ClusterView.gather(this, 0, Duration.ofSeconds(1));
+    public CompletableFuture<ClusterView> collectReports() {
+        return ClusterView.collect(this, 0, Duration.ofSeconds(1));
     }
 }

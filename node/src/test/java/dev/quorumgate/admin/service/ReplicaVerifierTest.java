@@ -23,31 +23,31 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: if replicas diverge, verification lists the first differing groups, and no matching groups. */
 class ReplicaVerifierTest {
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final FakeCluster cluster = new FakeCluster();
-    private final ReplicaVerifier verification = new ReplicaVerifier(cluster);
+    private final ReplicaVerifier verifier = new ReplicaVerifier(cluster);
 
     @AfterEach
     void stop() {
-        clock.shutdownNow();
+        scheduler.shutdownNow();
     }
 
     @Test
     void reportsThatAllMembersAgree() throws Exception {
-        List.of("n1", "n2", "n3").forEach(name -> cluster.held.put(name, digests("a", 1, "b", 2)));
+        List.of("n1", "n2", "n3").forEach(name -> cluster.digestsByVoter.put(name, digests("a", 1, "b", 2)));
 
         VerifyReply reply = verify(10);
 
         assertThat(reply.getEqual()).isTrue();
         assertThat(reply.getDifferencesList()).isEmpty();
-        assertThat(cluster.told).isEqualTo(Map.of("n1", true, "n2", true, "n3", true));
+        assertThat(cluster.comparisonResults).isEqualTo(Map.of("n1", true, "n2", true, "n3", true));
     }
 
     @Test
-    void namesTheGroupsThatDifferOrAreMissing() throws Exception {
-        cluster.held.put("n1", digests("a", 1, "b", 2, "d", 4));
-        cluster.held.put("n2", digests("a", 1, "b", 2, "d", 4));
-        cluster.held.put("n3", digests("a", 1, "b", 9, "c", 3));
+    void listsDifferingAndMissingGroups() throws Exception {
+        cluster.digestsByVoter.put("n1", digests("a", 1, "b", 2, "d", 4));
+        cluster.digestsByVoter.put("n2", digests("a", 1, "b", 2, "d", 4));
+        cluster.digestsByVoter.put("n3", digests("a", 1, "b", 9, "c", 3));
 
         VerifyReply reply = verify(10);
 
@@ -55,18 +55,18 @@ class ReplicaVerifierTest {
         assertThat(reply.getDifferencesList())
                 .extracting(each -> each.getGroup() + each.getHashesList())
                 .containsExactly("{job=\"b\"}[2, 2, 9]", "{job=\"c\"}[0, 0, 3]", "{job=\"d\"}[4, 4, 0]");
-        assertThat(cluster.told).isEqualTo(Map.of("n1", true, "n2", true, "n3", false));
+        assertThat(cluster.comparisonResults).isEqualTo(Map.of("n1", true, "n2", true, "n3", false));
         assertThat(verify(1).getDifferencesList()).hasSize(1);
     }
 
     @Test
-    void retriesTheMarkWhenAnotherMarkIntervenes() throws Exception {
-        List.of("n1", "n2").forEach(name -> cluster.held.put(name, digests("a", 1)));
-        cluster.otherMarks = 5;
+    void retriesWhenAnotherBarrierEntryIntervenes() throws Exception {
+        List.of("n1", "n2").forEach(name -> cluster.digestsByVoter.put(name, digests("a", 1)));
+        cluster.competingBarriers = 5;
 
         assertThat(verify(10).getEqual()).isTrue();
 
-        cluster.otherMarks = 1000;
+        cluster.competingBarriers = 1000;
         assertThatThrownBy(() -> verify(10))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
@@ -74,23 +74,23 @@ class ReplicaVerifierTest {
     }
 
     @Test
-    void aMemberThatLostItsMarkIsNotReportedAsADifference() {
-        cluster.held.put("n1", digests("a", 1));
-        cluster.held.put("n2", digests("a", 2));
-        cluster.forgetful = true;
+    void failsAsUnavailableIfMemberDiscardedComparedState() {
+        cluster.digestsByVoter.put("n1", digests("a", 1));
+        cluster.digestsByVoter.put("n2", digests("a", 2));
+        cluster.hasLostBarrierView = true;
 
         assertThatThrownBy(() -> verify(10)).isInstanceOf(IOException.class);
         assertThat(new GrpcErrors(() -> "c1")
-                        .of(new IOException("n1 does not keep it"))
+                        .toGrpcError(new IOException("n1 does not keep it"))
                         .getStatus())
                 .extracting(Status::getCode, Status::getDescription)
                 .containsExactly(Status.Code.UNAVAILABLE, "n1 does not keep it");
     }
 
     private VerifyReply verify(int differencesMax) throws Exception {
-        Context.CancellableContext call = Context.current().withDeadlineAfter(60, TimeUnit.SECONDS, clock);
+        Context.CancellableContext call = Context.current().withDeadlineAfter(60, TimeUnit.SECONDS, scheduler);
         try {
-            return call.call(() -> verification.run(differencesMax, CallDeadline.ofCall()));
+            return call.call(() -> verifier.run(differencesMax, CallDeadline.ofCurrentCall()));
         } finally {
             call.cancel(null);
         }

@@ -38,13 +38,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SafeStopCheckTest {
     private FakeCluster cluster = new FakeCluster();
-    private boolean isSlow;
+    private boolean isLeaderCheckSlow;
     private Runnable beforeReport = () -> {};
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
     @AfterEach
-    void stopClock() {
-        clock.shutdownNow();
+    void stopScheduler() {
+        scheduler.shutdownNow();
     }
 
     /** In every case, n1 requests permission to stop. */
@@ -65,24 +65,24 @@ class SafeStopCheckTest {
         "5, n2,    '',    '',    n3,    COSTS_MAJORITY",
         "5, '',    '',    '',    n4 n5, COSTS_MAJORITY",
     })
-    void waitsWhileTheMajorityNeedsIt(
-            int voters, String silent, String drained, String queued, String permitted, Stop expected)
+    void nodeWaitsWhileNeededForQuorum(
+            int voters, String unreachable, String drained, String queued, String permitted, Stop expected)
             throws Exception {
-        hasVoters(voters);
-        for (String name : names(permitted)) {
-            assertThat(stop(name)).isEqualTo(Stop.SAFE);
+        createCluster(voters);
+        for (String name : splitNames(permitted)) {
+            assertThat(requestStop(name)).isEqualTo(Stop.SAFE);
         }
-        cluster.silent.addAll(names(silent));
-        cluster.drained.addAll(names(drained + " " + queued));
-        names(queued).forEach(name -> cluster.permissionOf(name).queueFor(Duration.ofHours(1)));
+        cluster.unreachable.addAll(splitNames(unreachable));
+        cluster.drained.addAll(splitNames(drained + " " + queued));
+        splitNames(queued).forEach(name -> cluster.stopPermissionOf(name).recordWaitingClient(Duration.ofHours(1)));
 
-        SetDrainedReply reply = call(request("n1"));
+        SetDrainedReply reply = callSetDrained(stopRequest("n1"));
 
         assertThat(reply.getStop()).isEqualTo(expected);
         assertThat(reply.getAwayList())
-                .containsExactlyInAnyOrderElementsOf(names(String.join(" ", silent, drained, queued, permitted)));
-        assertThat(reply.getStoppingList()).isEqualTo(names(permitted));
-        assertThat(state("n1")).isEqualTo(expected == Stop.SAFE ? StopState.PERMITTED : StopState.QUEUED);
+                .containsExactlyInAnyOrderElementsOf(splitNames(String.join(" ", unreachable, drained, queued, permitted)));
+        assertThat(reply.getStoppingList()).isEqualTo(splitNames(permitted));
+        assertThat(stopState("n1")).isEqualTo(expected == Stop.SAFE ? StopState.PERMITTED : StopState.QUEUED);
     }
 
     /**
@@ -91,12 +91,12 @@ class SafeStopCheckTest {
      */
     @ParameterizedTest
     @CsvSource({"3, n2 n3, 1", "4, n1 n2 n4, 1", "5, n1 n5, 2", "5, n1 n3 n5, 2", "5, n2 n3 n4 n5, 2"})
-    void simultaneousRequestsLeaveExactlyAMajority(int voters, String asking, int allowed) throws Exception {
+    void concurrentStopRequestsLeaveMinimalQuorum(int voters, String requesters, int allowed) throws Exception {
         for (int seed = 0; seed < Integer.getInteger("seeds", 30); seed++) {
-            hasVoters(voters);
+            createCluster(voters);
 
-            assertThat(interleave(names(asking), seed)).as("seed %d", seed).isBetween(1, allowed);
-            assertThat(interleave(names(asking), seed)).as("seed %d", seed).isEqualTo(allowed);
+            assertThat(interleaveStopRequests(splitNames(requesters), seed)).as("seed %d", seed).isBetween(1, allowed);
+            assertThat(interleaveStopRequests(splitNames(requesters), seed)).as("seed %d", seed).isEqualTo(allowed);
         }
     }
 
@@ -105,119 +105,119 @@ class SafeStopCheckTest {
      * client may have been killed.
      */
     @Test
-    void ifAllNodesAskOneStopsAtOnceAndTheOthersOnlyIfAFullStopIsAllowed() throws Exception {
+    void stoppingAllNodesRequiresAllowFullStop() throws Exception {
         for (int seed = 0; seed < 30; seed++) {
-            hasVoters(3);
+            createCluster(3);
 
-            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
-            assertThat(interleave(names("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
-            for (String name : names("n1 n2 n3")) {
-                StopState before = state(name);
-                call(request(name).setAcceptNoMajority(true));
-                assertThat(state(name)).as("seed %d", seed).isEqualTo(before);
+            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
+            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
+            for (String name : splitNames("n1 n2 n3")) {
+                StopState before = stopState(name);
+                callSetDrained(stopRequest(name).setAcceptNoMajority(true));
+                assertThat(stopState(name)).as("seed %d", seed).isEqualTo(before);
             }
-            for (String name : names("n1 n2 n3")) {
-                call(request(name).setAllowFullStop(true));
-                assertThat(state(name)).as("seed %d", seed).isEqualTo(StopState.PERMITTED);
+            for (String name : splitNames("n1 n2 n3")) {
+                callSetDrained(stopRequest(name).setAllowFullStop(true));
+                assertThat(stopState(name)).as("seed %d", seed).isEqualTo(StopState.PERMITTED);
             }
         }
     }
 
     @Test
-    void aSilentVoterIsNoPartOfAFullStop() throws Exception {
-        hasVoters(3);
-        cluster.silent.add("n3");
+    void unreachableVoterPreventsFullStop() throws Exception {
+        createCluster(3);
+        cluster.unreachable.add("n3");
 
-        for (String name : names("n1 n2 n1 n2")) {
-            assertThat(call(request(name).setAcceptNoMajority(true).setAllowFullStop(true))
+        for (String name : splitNames("n1 n2 n1 n2")) {
+            assertThat(callSetDrained(stopRequest(name).setAcceptNoMajority(true).setAllowFullStop(true))
                             .getStop())
                     .isEqualTo(Stop.COSTS_MAJORITY);
         }
     }
 
     @Test
-    void theClaimsOfAllOthersAreNoPermission() throws Exception {
-        hasVoters(3);
-        names("n1 n2").forEach(name -> cluster.permissionOf(name).claim());
+    void deniesStopWhileAllPeersAreRequestingStop() throws Exception {
+        createCluster(3);
+        splitNames("n1 n2").forEach(name -> cluster.stopPermissionOf(name).claim());
 
-        assertThat(stop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
-    void anUnhealthyVoterIsNoSupportButMayStop() throws Exception {
-        hasVoters(3);
+    void unhealthyVoterMayStopButDoesNotCountTowardQuorum() throws Exception {
+        createCluster(3);
         cluster.unhealthy.add("n3");
         cluster.drained.add("n3");
 
-        assertThat(stop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
-        assertThat(stop("n3")).isEqualTo(Stop.SAFE);
+        assertThat(requestStop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n3")).isEqualTo(Stop.SAFE);
     }
 
     @Test
-    void aSlowConfirmationIsNoLostMajority() throws Exception {
-        hasVoters(3);
-        cluster.silent.add("n3");
-        cluster.leading = "n2";
-        isSlow = true;
+    void slowLeaderConfirmationIsNotTreatedAsQuorumLoss() throws Exception {
+        createCluster(3);
+        cluster.unreachable.add("n3");
+        cluster.reportedLeader = "n2";
+        isLeaderCheckSlow = true;
 
-        assertThat(call(request("n1").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(callSetDrained(stopRequest("n1").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
-    void aNodeWhoseClientHasGivenUpStays() throws Exception {
-        hasVoters(3);
-        assertThat(stop("n3")).isEqualTo(Stop.SAFE);
-        assertThat(call(request("n2").setWaitMillis(20)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
-        await().until(() -> state("n2") == StopState.STAYING);
+    void queuedStopRequestExpiresAfterClientTimeout() throws Exception {
+        createCluster(3);
+        assertThat(requestStop("n3")).isEqualTo(Stop.SAFE);
+        assertThat(callSetDrained(stopRequest("n2").setWaitMillis(20)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
+        await().until(() -> stopState("n2") == StopState.STAYING);
 
-        assertThat(stop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
-        assertThat(call(request("n1").setForceClusterId(cluster.clusterId())).getStop())
+        assertThat(requestStop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId())).getStop())
                 .isEqualTo(Stop.SAFE);
     }
 
     @Test
-    void undrainTakesThePermissionBack() throws Exception {
-        hasVoters(3);
-        assertThat(stop("n3")).isEqualTo(Stop.SAFE);
+    void undrainRevokesStopPermission() throws Exception {
+        createCluster(3);
+        assertThat(requestStop("n3")).isEqualTo(Stop.SAFE);
 
-        assertThat(call(request("n3").setDrained(false)).getWasDrained()).isTrue();
+        assertThat(callSetDrained(stopRequest("n3").setDrained(false)).getWasDrained()).isTrue();
 
-        assertThat(stop("n2")).isEqualTo(Stop.SAFE);
-        assertThat(stop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n2")).isEqualTo(Stop.SAFE);
+        assertThat(requestStop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
-    void aRevokedClaimIsNotGranted() throws Exception {
-        hasVoters(3);
-        beforeReport = cluster.permissionOf("n1")::revoke;
+    void deniesStopRequestRevokedDuringCheck() throws Exception {
+        createCluster(3);
+        beforeReport = cluster.stopPermissionOf("n1")::revoke;
 
-        assertThat(stop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
-    void aPermissionFromAnOutageCountsAfterIt() throws Exception {
-        hasVoters(3);
-        cluster.silent.addAll(names("n1 n2"));
-        assertThat(call(request("n3").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_NOTHING);
-        cluster.silent.clear();
+    void stopPermissionGrantedDuringOutageSurvivesRecovery() throws Exception {
+        createCluster(3);
+        cluster.unreachable.addAll(splitNames("n1 n2"));
+        assertThat(callSetDrained(stopRequest("n3").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_NOTHING);
+        cluster.unreachable.clear();
 
-        assertThat(stop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
-    void nonVotersNeitherWaitNorBlock() throws Exception {
-        hasVoters(3);
-        cluster.nonVoters.addAll(names("n4 n5"));
+    void nonVotersMayStopAndDoNotBlockVoters() throws Exception {
+        createCluster(3);
+        cluster.nonVoters.addAll(splitNames("n4 n5"));
 
-        assertThat(List.of(stop("n4"), stop("n3"), stop("n5"))).containsOnly(Stop.SAFE);
+        assertThat(List.of(requestStop("n4"), requestStop("n3"), requestStop("n5"))).containsOnly(Stop.SAFE);
     }
 
     @Test
-    void aSingleNodeNeedsForce() throws Exception {
-        hasVoters(1);
+    void stoppingSingleNodeRequiresForce() throws Exception {
+        createCluster(1);
 
-        assertThatThrownBy(() -> stop("n1")).hasMessageContaining("the last ready member");
-        assertThat(call(request("n1").setForceClusterId(cluster.clusterId())).getStop())
+        assertThatThrownBy(() -> requestStop("n1")).hasMessageContaining("the last ready member");
+        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId())).getStop())
                 .isEqualTo(Stop.SAFE);
     }
 
@@ -227,12 +227,12 @@ class SafeStopCheckTest {
      */
     @ParameterizedTest
     @CsvSource({"n1, true", "n3, false"})
-    void aDrainedNodeOfAnOlderVersionGoesFirst(String older, boolean staysDrained) throws Exception {
-        hasVoters(3);
-        cluster.older.add(older);
-        cluster.drained.addAll(List.of(older, "n2"));
+    void drainedNodeOnOlderVersionStopsFirst(String oldVersionNode, boolean staysDrained) throws Exception {
+        createCluster(3);
+        cluster.oldVersionMembers.add(oldVersionNode);
+        cluster.drained.addAll(List.of(oldVersionNode, "n2"));
 
-        assertThat(stop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(requestStop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
         assertThat(cluster.drained.contains("n2")).isEqualTo(staysDrained);
     }
 
@@ -240,18 +240,18 @@ class SafeStopCheckTest {
      * Requests a stop on each node, in a random interleaving, and returns how many nodes may stop. One thread runs at a
      * time, until it next fetches a member report.
      */
-    private int interleave(List<String> names, int seed) throws Exception {
+    private int interleaveStopRequests(List<String> names, int seed) throws Exception {
         Semaphore paused = new Semaphore(0);
-        List<Semaphore> turns = new ArrayList<>();
+        List<Semaphore> permits = new ArrayList<>();
         beforeReport = () -> {
-            Semaphore turn = new Semaphore(0);
-            turns.add(turn);
+            Semaphore permit = new Semaphore(0);
+            permits.add(permit);
             paused.release();
-            turn.acquireUninterruptibly();
+            permit.acquireUninterruptibly();
         };
         List<FutureTask<Stop>> calls = new ArrayList<>();
         for (String name : names) {
-            FutureTask<Stop> call = new FutureTask<>(() -> stop(name));
+            FutureTask<Stop> call = new FutureTask<>(() -> requestStop(name));
             calls.add(call);
             new Thread(() -> {
                         call.run();
@@ -261,8 +261,8 @@ class SafeStopCheckTest {
             paused.acquire();
         }
         SplittableRandom random = new SplittableRandom(seed);
-        while (!turns.isEmpty()) {
-            turns.remove(random.nextInt(turns.size())).release();
+        while (!permits.isEmpty()) {
+            permits.remove(random.nextInt(permits.size())).release();
             paused.acquire();
         }
         beforeReport = () -> {};
@@ -273,36 +273,36 @@ class SafeStopCheckTest {
         return permitted;
     }
 
-    private void hasVoters(int voters) {
+    private void createCluster(int voters) {
         cluster = new FakeCluster();
         for (int i = 1; i <= voters; i++) {
-            cluster.held.put("n" + i, List.of());
+            cluster.digestsByVoter.put("n" + i, List.of());
         }
     }
 
-    private StopState state(String name) {
-        return cluster.permissionOf(name).state();
+    private StopState stopState(String name) {
+        return cluster.stopPermissionOf(name).state();
     }
 
-    private Stop stop(String name) throws Exception {
-        return call(request(name)).getStop();
+    private Stop requestStop(String name) throws Exception {
+        return callSetDrained(stopRequest(name)).getStop();
     }
 
-    private static SetDrainedRequest.Builder request(String name) {
+    private static SetDrainedRequest.Builder stopRequest(String name) {
         return SetDrainedRequest.newBuilder().setName(name).setDrained(true).setBeforeStop(true);
     }
 
-    private SetDrainedReply call(SetDrainedRequest.Builder request) throws Exception {
+    private SetDrainedReply callSetDrained(SetDrainedRequest.Builder request) throws Exception {
         return Context.current()
-                .withDeadlineAfter(30, TimeUnit.SECONDS, clock)
-                .call(() -> new DrainCalls(new Node(request.getName())).set(request.build(), CallDeadline.ofCall()));
+                .withDeadlineAfter(30, TimeUnit.SECONDS, scheduler)
+                .call(() -> new DrainCalls(new FollowerAdmin(request.getName())).setDrained(request.build(), CallDeadline.ofCurrentCall()));
     }
 
     /** The fake cluster as seen from one follower. */
-    private final class Node extends FakeCluster {
+    private final class FollowerAdmin extends FakeCluster {
         private final String name;
 
-        Node(String name) {
+        FollowerAdmin(String name) {
             this.name = name;
         }
 
@@ -322,19 +322,19 @@ class SafeStopCheckTest {
         }
 
         @Override
-        public CompletableFuture<Long> mark(Duration timeout) {
-            return cluster.mark(timeout);
+        public CompletableFuture<Long> appendBarrier(Duration timeout) {
+            return cluster.appendBarrier(timeout);
         }
 
         @Override
-        public CompletableFuture<Member> confirmedLeader(Duration timeout) {
-            return isSlow ? CompletableFuture.failedFuture(new TimeoutException()) : cluster.confirmedLeader(timeout);
+        public CompletableFuture<Member> findConfirmedLeader(Duration timeout) {
+            return isLeaderCheckSlow ? CompletableFuture.failedFuture(new TimeoutException()) : cluster.findConfirmedLeader(timeout);
         }
 
         @Override
-        public CompletableFuture<NodeReport> reportOf(Member member, long appliedIndex, Duration timeout) {
+        public CompletableFuture<NodeReport> fetchReport(Member member, long appliedIndex, Duration timeout) {
             beforeReport.run();
-            return cluster.reportOf(member, appliedIndex, timeout);
+            return cluster.fetchReport(member, appliedIndex, timeout);
         }
 
         @Override
@@ -344,11 +344,11 @@ class SafeStopCheckTest {
 
         @Override
         public StopPermission stopPermission() {
-            return cluster.permissionOf(name);
+            return cluster.stopPermissionOf(name);
         }
     }
 
-    private static List<String> names(String text) {
+    private static List<String> splitNames(String text) {
         return Arrays.stream(text.split(" ")).filter(name -> !name.isEmpty()).toList();
     }
 }

@@ -14,35 +14,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TzdataVersionsTest {
     @ParameterizedTest
     @CsvSource({"'# version 2026b', 2026b", "'# version 2026b-rearguard', 2026b", "'# version unknown', ''", "'', ''"})
-    void readsTheSystemVersion(String header, String version, @TempDir Path directory) throws IOException {
-        assertThat(TzdataVersions.versionIn(directory)).isEmpty();
+    void readsSystemTzdataVersion(String header, String version, @TempDir Path directory) throws IOException {
+        assertThat(TzdataVersions.readVersion(directory)).isEmpty();
 
         Files.writeString(directory.resolve("tzdata.zi"), header);
 
-        assertThat(TzdataVersions.versionIn(directory)).isEqualTo(version);
+        assertThat(TzdataVersions.readVersion(directory)).isEqualTo(version);
     }
 
     @Test
-    void findsTheZonesOfRulesAndPingsExceptUtc() throws IOException {
-        try (TestServer server = TestServer.with().start()) {
-            server.rules("rules: [{match: '{job=\"a\"}', schedule: '@daily', timezone: Europe/Berlin}]");
+    void findsNonUtcTimeZonesInRulesAndPings() throws IOException {
+        try (TestServer server = TestServer.builder().start()) {
+            server.applyRules("rules: [{match: '{job=\"a\"}', schedule: '@daily', timezone: Europe/Berlin}]");
             server.get("/ping/job/b?schedule=@daily&timezone=America/Vancouver");
             server.get("/ping/job/c?schedule=@daily&timezone=Etc/UTC");
             server.get("/ping/job/d?schedule=@daily");
 
-            assertThat(TzdataVersions.scheduleZones(server.log.latest()))
+            assertThat(TzdataVersions.collectScheduleZones(server.log.latestView()))
                     .containsExactly("America/Vancouver", "Europe/Berlin");
         }
     }
 
     @Test
-    void findsTheZoneOfACheckWhoseGroupHasDeletedItself() throws IOException {
-        try (TestServer server = TestServer.with().start()) {
+    void findsTimeZoneOfCheckWhoseGroupWasDeleted() throws IOException {
+        try (TestServer server = TestServer.builder().start()) {
             server.get("/ping/job/b/instance/one?schedule=@daily&timezone=America/Vancouver");
             server.get("/ping/job/b/instance/two?schedule=@daily&timezone=UTC");
             server.delete("/metrics/job/b/instance/one");
 
-            assertThat(TzdataVersions.scheduleZones(server.log.latest())).containsExactly("America/Vancouver");
+            assertThat(TzdataVersions.collectScheduleZones(server.log.latestView())).containsExactly("America/Vancouver");
         }
     }
 }

@@ -12,21 +12,21 @@ import java.util.function.Consumer;
 
 /** A {@link Membership} stub that fails the test on any membership change. */
 public final class UnchangingMembership implements Membership {
-    private final List<JoiningNode> waiting = new ArrayList<>();
+    private final List<JoiningNode> joiningNodes = new ArrayList<>();
 
     /** Registers a new node that is waiting to be added to the cluster. */
-    public void waits(Member node) {
-        waiting.add(new JoiningNode(node, Optional.empty(), true, 0));
+    public void addJoiningNode(Member node) {
+        joiningNodes.add(new JoiningNode(node, Optional.empty(), true, 0));
     }
 
     @Override
-    public List<JoiningNode> waiting() {
-        return waiting;
+    public List<JoiningNode> joiningNodes() {
+        return joiningNodes;
     }
 
     @Override
-    public CompletableFuture<Long> change(
-            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
-        throw new AssertionError("the members must not change: " + why);
+    public CompletableFuture<Long> changeConfiguration(
+            ClusterConfiguration from, ClusterConfiguration to, String reason, Consumer<ChangeProgress> progress) {
+        throw new AssertionError("the members must not change: " + reason);
     }
 }

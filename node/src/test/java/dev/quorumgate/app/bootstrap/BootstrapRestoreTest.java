@@ -15,17 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BootstrapRestoreTest {
     @Test
-    void aNodeDoesNotBeginWithoutDataAfterAnInterruptedRestore(@TempDir Path storage) throws Exception {
-        Path rest = Files.createDirectories(DataLayout.restoring(storage));
+    void interruptedRestoreBlocksStartupUnlessRetried(@TempDir Path storage) throws Exception {
+        Path leftover = Files.createDirectories(DataLayout.restoreWorkDirectory(storage));
         try (DataDirectory directory = DataDirectory.open(storage)) {
             assertThatThrownBy(() ->
-                            BootstrapRestore.clearInterrupted(NodeConfigReader.read(List.of(), Map.of()), directory))
+                            BootstrapRestore.cleanUpInterruptedRestore(NodeConfigReader.read(List.of(), Map.of()), directory))
                     .hasMessageContaining("was interrupted; repeat it");
-            assertThat(rest).exists();
+            assertThat(leftover).exists();
 
-            BootstrapRestore.clearInterrupted(
+            BootstrapRestore.cleanUpInterruptedRestore(
                     NodeConfigReader.read(List.of("--backup.restore-from=a.qgb"), Map.of()), directory);
-            assertThat(rest).doesNotExist();
+            assertThat(leftover).doesNotExist();
         }
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class DataDirectoryCheckTest {
     private static final String MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n3=h3:9191:9192";
-    private static final String OTHERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
+    private static final String OTHER_MEMBERS = "n1=h1:9191:9192,n2=h2:9191:9192,n4=h4:9191:9192";
 
     private static final String RECORDED_CLUSTER = "b8e19e6e-b9e4-3e20-95e8-20afa943816e";
     private static final String RECORDED_MEMBERS =
@@ -47,104 +47,104 @@ class DataDirectoryCheckTest {
     }
 
     @Test
-    void marksTheDirectoryOfAnAbandonedFirstStartAgain() throws Exception {
-        DataDirectory.Identity given = DataDirectoryCheck.of(directory, flags("n1", MEMBERS));
+    void assignsNewClusterIdAfterAbandonedBootstrap() throws Exception {
+        DataDirectory.Identity original = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS));
 
-        DataDirectory.Identity taken = DataDirectoryCheck.of(directory, flags("n1", OTHERS));
+        DataDirectory.Identity reassigned = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", OTHER_MEMBERS));
 
-        assertThat(taken.clusterId()).isNotEqualTo(given.clusterId());
-        assertThat(taken.incarnation()).isEqualTo(given.incarnation());
+        assertThat(reassigned.clusterId()).isNotEqualTo(original.clusterId());
+        assertThat(reassigned.incarnation()).isEqualTo(original.incarnation());
     }
 
     @Test
-    void startsFromARestoredDirectory() throws Exception {
-        directory.mark(restored());
+    void acceptsRestoredDirectory() throws Exception {
+        directory.writeIdentity(restoredIdentity());
 
-        assertThat(DataDirectoryCheck.of(directory, flags("n1", MEMBERS))).isEqualTo(restored());
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS))).isEqualTo(restoredIdentity());
     }
 
     @Test
-    void refusesDifferentFlagsForARestoredDirectory() throws Exception {
-        directory.mark(restored());
+    void rejectsMismatchedFlagsForRestoredDirectory() throws Exception {
+        directory.writeIdentity(restoredIdentity());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", OTHERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", OTHER_MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("start it with --cluster.initial-members=" + MEMBERS + ", or restore the backup");
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n2", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n2", MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("belongs to node 'n1' but this node was started as 'n2'");
-        assertThat(directory.identity()).contains(restored());
+        assertThat(directory.readIdentity()).contains(restoredIdentity());
     }
 
     @Test
-    void advisesToEmptyOnlyTheDirectoryOfASingleNode() throws Exception {
+    void suggestsEmptyingDirectoryOnlyForSingleNode() throws Exception {
         NodeConfig.Cluster renamed =
                 NodeConfigReader.read(List.of("--cluster.node-id=n2"), Map.of()).cluster();
-        DataDirectoryCheck.of(
+        DataDirectoryCheck.loadOrCreateIdentity(
                 directory, NodeConfigReader.read(List.of(), Map.of()).cluster());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, renamed))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, renamed))
                 .hasMessageContaining("or empty the directory");
 
-        directory.mark(restored());
+        directory.writeIdentity(restoredIdentity());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n2", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n2", MEMBERS)))
                 .hasMessageContaining("start it with --cluster.node-id=n1")
                 .hasMessageNotContaining("empty the directory");
     }
 
     @Test
-    void doesNotAdviseToEmptyTheDirectoryOfASingleNodeWhoseClusterHasGrown() throws Exception {
-        NodeConfig.Cluster alone =
+    void doesNotSuggestEmptyingDirectoryAfterClusterHasGrown() throws Exception {
+        NodeConfig.Cluster singleNode =
                 NodeConfigReader.read(List.of("--cluster.node-id=n1"), Map.of()).cluster();
-        DataDirectoryCheck.of(directory, alone);
+        DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode);
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageContaining("or empty the directory");
 
-        unpackMemberOfTheFirstVersions(); // its stored configuration has three members
-        directory.mark(
-                DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "").founding());
+        unpackLegacyDataDirectory(); // its stored configuration has three members
+        directory.writeIdentity(
+                DataDirectory.Identity.forBootstrap("n1", RECORDED_CLUSTER, "i1", "").asActiveMember());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageNotContaining("empty the directory");
     }
 
     /** The members may be unknown only because the disk with the Raft log is not mounted. */
     @Test
-    void doesNotAdviseToEmptyAUsedDirectoryWhoseMembersAreUnknown() throws Exception {
-        directory.mark(DataDirectory.Identity.fresh("n1", RECORDED_CLUSTER, "i1", "")
-                .founding()
-                .used());
+    void doesNotSuggestEmptyingUsedDirectoryWithUnknownMembers() throws Exception {
+        directory.writeIdentity(DataDirectory.Identity.forBootstrap("n1", RECORDED_CLUSTER, "i1", "")
+                .asActiveMember()
+                .withRaftMetadata());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
                 .hasMessageNotContaining("empty the directory");
     }
 
     /** A changed address needs a new peer ID, because the Raft leader caches each ID's address permanently. */
     @Test
-    void createsANewIdForANodeThatWaitsAtAnotherAddress() throws Exception {
-        DataDirectory.Identity mistaken = DataDirectoryCheck.of(directory, joining("wrong:9191"));
+    void createsNewIdWhenJoiningNodeChangesAddress() throws Exception {
+        DataDirectory.Identity misconfigured = DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("wrong:9191"));
 
-        DataDirectory.Identity corrected = DataDirectoryCheck.of(directory, joining("h4:9191"));
+        DataDirectory.Identity corrected = DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("h4:9191"));
 
-        assertThat(corrected.id()).isNotEqualTo(mistaken.id());
+        assertThat(corrected.id()).isNotEqualTo(misconfigured.id());
         assertThat(corrected.previousId()).isEmpty();
-        assertThat(DataDirectoryCheck.of(directory, joining("h4:9191"))).isEqualTo(corrected);
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("h4:9191"))).isEqualTo(corrected);
     }
 
     @Test
-    void opensADataDirectoryOfTheFirstVersions() throws Exception {
-        unpackMemberOfTheFirstVersions();
+    void acceptsLegacyDataDirectory() throws Exception {
+        unpackLegacyDataDirectory();
 
-        DataDirectory.Identity known = DataDirectoryCheck.of(directory, flags("n1", RECORDED_MEMBERS));
+        DataDirectory.Identity identity = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS));
 
-        assertThat(known.clusterId()).isEqualTo(RECORDED_CLUSTER);
-        assertThat(known.founded()).isTrue();
-        assertThat(known.isUsed()).isFalse();
+        assertThat(identity.clusterId()).isEqualTo(RECORDED_CLUSTER);
+        assertThat(identity.hasParticipated()).isTrue();
+        assertThat(identity.hasRaftMetadata()).isFalse();
     }
 
     /**
@@ -153,11 +153,11 @@ class DataDirectoryCheckTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "/current", "/current/raft-meta"})
-    void refusesADataDirectoryOfTheFirstVersionsWithoutItsVote(String deleted) throws Exception {
-        unpackMemberOfTheFirstVersions();
-        WorkingCopy.delete(path.resolve("raft/" + RECORDED_CLUSTER + deleted));
+    void rejectsLegacyDataDirectoryWithoutVoteFile(String deleted) throws Exception {
+        unpackLegacyDataDirectory();
+        WorkingCopy.deleteRecursively(path.resolve("raft/" + RECORDED_CLUSTER + deleted));
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, flags("n1", RECORDED_MEMBERS)))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(
                         "data directory '" + path + "' of node 'n1' has been used before, but lacks 'raft/b8e19e6e")
@@ -166,24 +166,24 @@ class DataDirectoryCheckTest {
     }
 
     @Test
-    void restartsAfterAFirstStartThatFailedBeforeRaft() throws Exception {
-        NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        DataDirectory.Identity first = DataDirectoryCheck.of(directory, alone);
+    void keepsIdentityIfFirstStartupFailedBeforeRaftStarted() throws Exception {
+        NodeConfig.Cluster singleNode = NodeConfigReader.read(List.of(), Map.of()).cluster();
+        DataDirectory.Identity first = DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode);
 
-        assertThat(DataDirectoryCheck.of(directory, alone)).isEqualTo(first);
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode)).isEqualTo(first);
     }
 
     @Test
-    void refusesTheUsedDirectoryOfASingleNodeWithoutItsLog() throws Exception {
-        NodeConfig.Cluster alone = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        directory.mark(DataDirectoryCheck.of(directory, alone).used());
+    void rejectsUsedSingleNodeDirectoryWithoutLog() throws Exception {
+        NodeConfig.Cluster singleNode = NodeConfigReader.read(List.of(), Map.of()).cluster();
+        directory.writeIdentity(DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode).withRaftMetadata());
 
-        assertThatThrownBy(() -> DataDirectoryCheck.of(directory, alone))
+        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode))
                 .hasMessageContaining("has been used before, but lacks 'raft/")
                 .hasMessageContaining("restore a backup to an empty directory (quorumgate backup restore)");
     }
 
-    private void unpackMemberOfTheFirstVersions() throws Exception {
+    private void unpackLegacyDataDirectory() throws Exception {
         Path record = Path.of("src/test/resources/formats/v0.1/members.tar.gz");
         Process tar = new ProcessBuilder(
                         "tar", "-xzf", record.toString(), "-C", path.toString(), "--strip-components=2", "members/n1")
@@ -192,7 +192,7 @@ class DataDirectoryCheckTest {
         assertThat(tar.waitFor()).isZero();
     }
 
-    private static NodeConfig.Cluster joining(String address) throws Exception {
+    private static NodeConfig.Cluster joiningConfig(String address) throws Exception {
         return NodeConfigReader.read(
                         List.of(
                                 "--cluster.node-id=n4",
@@ -202,11 +202,11 @@ class DataDirectoryCheckTest {
                 .cluster();
     }
 
-    private static DataDirectory.Identity restored() {
-        return DataDirectory.Identity.restored("n1", "c1", "i1", MEMBERS);
+    private static DataDirectory.Identity restoredIdentity() {
+        return DataDirectory.Identity.forRestore("n1", "c1", "i1", MEMBERS);
     }
 
-    private static NodeConfig.Cluster flags(String node, String members) throws Exception {
+    private static NodeConfig.Cluster clusterConfig(String node, String members) throws Exception {
         return NodeConfigReader.read(
                         List.of("--cluster.node-id=" + node, "--cluster.initial-members=" + members), Map.of())
                 .cluster();

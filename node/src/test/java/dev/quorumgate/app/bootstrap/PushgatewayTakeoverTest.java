@@ -12,7 +12,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.config.NodeConfigReader;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.MemoryLog;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.client.Metric;
@@ -51,59 +51,59 @@ class PushgatewayTakeoverTest {
     Path volume;
 
     @Test
-    void isDueUntilItIsComplete() throws Exception {
-        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
-        PushgatewayTakeover.due(config).orElseThrow().begin();
+    void interruptedTakeoverIsRetriedUntilComplete() throws Exception {
+        NodeConfig config = configWithFile(GobFiles.of(GobFiles.group("a", 5, "m")));
+        PushgatewayTakeover.findPending(config).orElseThrow().markPending();
         Files.createFile(config.storage().resolve("identity")); // startup then fails
 
-        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+        PushgatewayTakeover.findPending(config).orElseThrow().run(log, log, progress::add);
 
-        assertThat(group("a").pushTimeNanos()).isEqualTo(5_000_000_000L);
-        assertThat(PushgatewayTakeover.due(config)).isEmpty();
+        assertThat(storedGroup("a").pushTimeNanos()).isEqualTo(5_000_000_000L);
+        assertThat(PushgatewayTakeover.findPending(config)).isEmpty();
     }
 
     @Test
-    void warnsOfAFileThatItHasNotRead() throws Exception {
-        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")));
+    void warnsIfPersistenceFileWasNotImported() throws Exception {
+        NodeConfig config = configWithFile(GobFiles.of(GobFiles.group("a", 5, "m")));
         Path file = config.pushgatewayFile().orElseThrow();
-        Path aside = Files.move(file, volume.resolve("aside"));
-        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+        Path movedFile = Files.move(file, volume.resolve("aside"));
+        PushgatewayTakeover.findPending(config).orElseThrow().run(log, log, progress::add);
         Files.createFile(config.storage().resolve("identity"));
-        Files.move(aside, file);
+        Files.move(movedFile, file);
 
-        assertThat(warningsOfAStart(config)).singleElement().asString().contains("quorumgate import " + file);
-        new TakeoverMarkerFile(config.storage()).finish(file);
-        assertThat(warningsOfAStart(config)).isEmpty();
+        assertThat(startupWarnings(config)).singleElement().asString().contains("quorumgate import " + file);
+        new TakeoverMarkerFile(config.storage()).markCompleted(file);
+        assertThat(startupWarnings(config)).isEmpty();
         Files.write(file, GobFiles.of());
-        assertThat(warningsOfAStart(config)).hasSize(1);
+        assertThat(startupWarnings(config)).hasSize(1);
     }
 
-    private static List<String> warningsOfAStart(NodeConfig config) throws IOException {
-        try (Logs logs = Logs.open()) {
-            assertThat(PushgatewayTakeover.due(config)).isEmpty();
+    private static List<String> startupWarnings(NodeConfig config) throws IOException {
+        try (LogCapture logs = LogCapture.open()) {
+            assertThat(PushgatewayTakeover.findPending(config)).isEmpty();
             return logs.events().stream().map(Object::toString).toList();
         }
     }
 
     @Test
-    void aNewMemberLeavesItsFileOutOfAClusterThatHasNeverImported() throws Exception {
-        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m")), "--cluster.join=127.0.0.1:1");
+    void joiningMemberSkipsImportIfClusterNeverImported() throws Exception {
+        NodeConfig config = configWithFile(GobFiles.of(GobFiles.group("a", 5, "m")), "--cluster.join=127.0.0.1:1");
 
-        PushgatewayTakeover.due(config).orElseThrow().run(log, log, progress::add);
+        PushgatewayTakeover.findPending(config).orElseThrow().run(log, log, progress::add);
 
-        assertThat(log.latest().byKey().isEmpty()).isTrue();
+        assertThat(log.latestView().byKey().isEmpty()).isTrue();
     }
 
     @Test
-    void waitsForAMemberThatIsStillTakingOver() throws Exception {
+    void waitsForPeerToFinishTakeover() throws Exception {
         NodeReport done = SampleReport.of("n2").build();
         NodeReport busy =
                 new NodeReport(done.message().toBuilder().setTakingOver(true).build());
         Iterator<NodeReport> reports = List.of(busy, busy, done).iterator();
 
-        PushgatewayTakeover.due(config(GobFiles.of()))
+        PushgatewayTakeover.findPending(configWithFile(GobFiles.of()))
                 .orElseThrow()
-                .awaitOthers(
+                .awaitOtherMembers(
                         () -> CompletableFuture.completedFuture(new ClusterView(
                                 SampleReport.MEMBERS, Map.of(done.self().id(), reports.next()), Map.of())),
                         progress::add);
@@ -113,7 +113,7 @@ class PushgatewayTakeoverTest {
     }
 
     @Test
-    void keepsAGroupWhoseMetricsContradictEachOther() throws Exception {
+    void importsGroupWithConflictingMetrics() throws Exception {
         PushgatewayGroup group = GobFiles.group("a", 5, "m", "x_count");
         List<MetricFamily> families = new ArrayList<>(group.families());
         families.add(MetricFamily.newBuilder()
@@ -122,78 +122,78 @@ class PushgatewayTakeoverTest {
                 .addMetric(Metric.newBuilder().setSummary(Summary.getDefaultInstance()))
                 .build());
 
-        PushgatewayTakeover.due(config(GobFiles.of(group.with(families))))
+        PushgatewayTakeover.findPending(configWithFile(GobFiles.of(group.withFamilies(families))))
                 .orElseThrow()
                 .run(log, log, progress::add);
 
-        assertThat(group("a").familyNames()).containsExactly("m", "x", "x_count");
+        assertThat(storedGroup("a").familyNames()).containsExactly("m", "x", "x_count");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"identity", "raft"})
-    void isNotDueForADirectoryThatWasUsedBefore(String entry) throws Exception {
-        NodeConfig config = config(new byte[] {1, 2, 3});
+    void skipsTakeoverForPreviouslyUsedDataDirectory(String entry) throws Exception {
+        NodeConfig config = configWithFile(new byte[] {1, 2, 3});
         Files.createFile(config.storage().resolve(entry));
 
-        assertThat(PushgatewayTakeover.due(config)).isEmpty();
+        assertThat(PushgatewayTakeover.findPending(config)).isEmpty();
     }
 
     @Test
-    void ignoresTheLimitsOfNewPushes() throws Exception {
+    void ignoresGroupAndSeriesLimits() throws Exception {
         PushgatewayGroup[] groups = IntStream.range(0, 600)
                 .mapToObj(i -> GobFiles.group("job" + i, 5, "m", "ü.x"))
                 .toArray(PushgatewayGroup[]::new);
 
-        PushgatewayTakeover.due(config(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
+        PushgatewayTakeover.findPending(configWithFile(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
                 .orElseThrow()
                 .run(log, log, progress::add);
 
-        assertThat(log.latest().pushedSeriesCount()).isEqualTo(1200);
+        assertThat(log.latestView().pushedSeriesCount()).isEqualTo(1200);
     }
 
     @Test
-    void leavesOutOnlyTheMetricsThatCannotBeStored() throws Exception {
-        PushgatewayTakeover.due(config(GobFiles.of(GobFiles.group("a", 5, "", "m", "quorumgate_x"))))
+    void skipsOnlyMetricsThatCannotBeStored() throws Exception {
+        PushgatewayTakeover.findPending(configWithFile(GobFiles.of(GobFiles.group("a", 5, "", "m", "quorumgate_x"))))
                 .orElseThrow()
                 .run(log, log, progress::add);
 
-        assertThat(group("a").familyNames()).containsExactly("m");
-        assertThat(group("a").isLastPushSuccessful()).isTrue();
+        assertThat(storedGroup("a").familyNames()).containsExactly("m");
+        assertThat(storedGroup("a").isLastPushSuccessful()).isTrue();
     }
 
     @Test
-    void waitsWhileTheClusterCannotStore() throws Exception {
+    void retriesWhileClusterHasNoLeader() throws Exception {
         AtomicInteger failures = new AtomicInteger(2);
         CommandLog flaky = (command, waited, isWanted) -> failures.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotAppendedException("no leader"))
                 : log.append(command);
 
-        PushgatewayTakeover.due(config(GobFiles.of(GobFiles.group("a", 5, "m"))))
+        PushgatewayTakeover.findPending(configWithFile(GobFiles.of(GobFiles.group("a", 5, "m"))))
                 .orElseThrow()
                 .run(log, flaky, progress::add);
 
-        assertThat(group("a").familyNames()).containsExactly("m");
+        assertThat(storedGroup("a").familyNames()).containsExactly("m");
         assertThat(progress).last().asString().contains("is waiting", "no leader");
     }
 
     @Test
-    void namesTheFlagForAGroupThatIsTooLarge() throws Exception {
-        NodeConfig config = config(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
+    void oversizedGroupErrorMentionsMaxBodySizeFlag() throws Exception {
+        NodeConfig config = configWithFile(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
 
         assertThatIOException()
-                .isThrownBy(() -> PushgatewayTakeover.due(config))
+                .isThrownBy(() -> PushgatewayTakeover.findPending(config))
                 .withMessageContainingAll("{job=\"a\"}", "--push.max-body-size");
     }
 
     @Test
-    void theGateHoldsRequestsUntilItOpens() {
+    void gateBlocksReadsAndWritesUntilOpened() {
         TakeoverGate gate = new TakeoverGate(() -> "taking over");
         CompletableFuture<Outcome> write =
-                gate.before((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
+                gate.wrap((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
         CompletableFuture<StateView> read =
-                gate.before((StateReader) log, Duration.ofMinutes(1)).linearizable();
+                gate.wrap((StateReader) log, Duration.ofMinutes(1)).readLinearizable();
 
-        assertThatThrownBy(gate.before((CommandLog) log, Duration.ZERO).append(new Command.Wipe())::join)
+        assertThatThrownBy(gate.wrap((CommandLog) log, Duration.ZERO).append(new Command.Wipe())::join)
                 .hasCauseInstanceOf(NotAppendedException.class)
                 .hasMessageContaining("taking over");
         assertThat(List.of(write, read)).noneMatch(CompletableFuture::isDone);
@@ -202,14 +202,14 @@ class PushgatewayTakeoverTest {
         assertThat(read).succeedsWithin(Duration.ofMinutes(1));
     }
 
-    private Group group(String job) {
-        return Objects.requireNonNull(log.latest().byKey().get(GroupingKey.ofJob(job)));
+    private Group storedGroup(String job) {
+        return Objects.requireNonNull(log.latestView().byKey().get(GroupingKey.ofJob(job)));
     }
 
-    private NodeConfig config(byte[] file, String... flags) throws Exception {
-        List<String> all = new ArrayList<>(List.of(flags));
-        all.add("--persistence.file=" + Files.write(volume.resolve("pg.data"), file));
-        NodeConfig config = NodeConfigReader.read(all, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
+    private NodeConfig configWithFile(byte[] file, String... flags) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(flags));
+        arguments.add("--persistence.file=" + Files.write(volume.resolve("pg.data"), file));
+        NodeConfig config = NodeConfigReader.read(arguments, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
         Files.createDirectories(config.storage());
         return config;
     }

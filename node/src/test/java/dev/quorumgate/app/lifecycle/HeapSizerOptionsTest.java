@@ -20,19 +20,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HeapSizerOptionsTest {
     @Test
-    void theSizerAdjustsAnUntunedG1() throws Exception {
+    void adjustsOptionsOfUntunedG1() throws Exception {
         assertThat(changedOptions("-XX:+UseG1GC"))
                 .containsExactlyInAnyOrder("G1PeriodicGCInterval", "MinHeapFreeRatio", "MaxHeapFreeRatio");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-XX:G1PeriodicGCInterval=60000", "-XX:MinHeapFreeRatio=30", "-XX:MaxHeapFreeRatio=60"})
-    void oneOptionOfTheOperatorTurnsTheSizerOff(String option) throws Exception {
+    void explicitHeapOptionDisablesSizer(String option) throws Exception {
         assertThat(changedOptions("-XX:+UseG1GC", option)).isEmpty();
     }
 
     @Test
-    void anotherCollectorTurnsTheSizerOff() throws Exception {
+    void nonG1CollectorDisablesSizer() throws Exception {
         assertThat(changedOptions("-XX:+UseSerialGC")).isEmpty();
     }
 
@@ -40,7 +40,7 @@ class HeapSizerOptionsTest {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(options));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Probe.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ChangedOptionsPrinter.class.getName()));
         Process jvm = new ProcessBuilder(command).start();
         String printed = new String(jvm.getInputStream().readAllBytes(), UTF_8);
         String errors = new String(jvm.getErrorStream().readAllBytes(), UTF_8);
@@ -50,8 +50,8 @@ class HeapSizerOptionsTest {
     }
 
     /** Starts {@link HeapSizer}, and prints the names of the JVM options that it changed. */
-    static final class Probe {
-        private Probe() {}
+    static final class ChangedOptionsPrinter {
+        private ChangedOptionsPrinter() {}
 
         public static void main(String[] arguments) {
             HeapSizer.start().close();

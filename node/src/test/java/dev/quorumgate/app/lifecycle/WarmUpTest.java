@@ -11,8 +11,8 @@ class WarmUpTest {
     private static final JavaRuntime WITHOUT_LAUNCHER = new JavaRuntime("17", "", "", false);
 
     @Test
-    void itsPushesAreAppliedAndLeaveNoTraceInTheNode() throws Exception {
-        try (TestServer node = TestServer.with().start()) {
+    void warmUpPushesDoNotAffectNodeStateOrMetrics() throws Exception {
+        try (TestServer node = TestServer.builder().start()) {
             StateView scratch = new WarmUp(node.services, WITHOUT_LAUNCHER).run();
 
             assertThat(scratch.byKey().size()).isEqualTo(WarmUp.GROUPS);
@@ -23,10 +23,10 @@ class WarmUpTest {
     }
 
     @Test
-    void itEndsOnceRealPushesHaveDoneItsWork() throws Exception {
-        try (TestServer node = TestServer.with().start()) {
+    void skipsWarmUpAfterEnoughRealRequests() throws Exception {
+        try (TestServer node = TestServer.builder().start()) {
             WarmUp warmUp = new WarmUp(node.services, WITHOUT_LAUNCHER);
-            warmUp.beforeReady();
+            warmUp.prepareForReadiness();
             for (int i = 0; i < 3 * WarmUp.GROUPS; i++) {
                 assertThat(node.get("/ping/job/real/0").status()).isEqualTo(200);
             }

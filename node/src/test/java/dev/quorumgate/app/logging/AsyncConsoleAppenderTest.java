@@ -22,11 +22,11 @@ class AsyncConsoleAppenderTest {
 
     private final LoggerContext context = new LoggerContext();
     private final Logger logger = context.getLogger("test");
-    private final CompletableFuture<Boolean> reads = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> readerUnblocked = new CompletableFuture<>();
     private final List<String> written = Collections.synchronizedList(new ArrayList<>());
     private final AsyncConsoleAppender console =
             new AsyncConsoleAppender(context, new LineEncoder(new LogfmtLine()), line -> {
-                reads.join();
+                readerUnblocked.join();
                 written.add(new String(line, StandardCharsets.UTF_8));
             });
 
@@ -38,19 +38,19 @@ class AsyncConsoleAppenderTest {
 
     @AfterEach
     void stop() {
-        reads.complete(true);
+        readerUnblocked.complete(true);
         console.stop();
     }
 
     @Test
-    void aBlockedReaderLosesOnlyTheOverflowAndGetsTheReasonForAnExit() {
-        log(CAPACITY, "line");
+    void blockedConsoleDropsOnlyOverflowAndKeepsExitReason() {
+        logRepeatedly(CAPACITY, "line");
         assertThat(console.droppedLines()).isZero();
-        log(100, "overflow");
+        logRepeatedly(100, "overflow");
         assertThat(console.droppedLines()).isBetween(99L, 100L);
 
-        reads.complete(true);
-        console.stopWith("reason".getBytes(StandardCharsets.UTF_8));
+        readerUnblocked.complete(true);
+        console.stopWithLastLine("reason".getBytes(StandardCharsets.UTF_8));
 
         assertThat(written)
                 .hasSize(CAPACITY + 102 - (int) console.droppedLines())
@@ -59,14 +59,14 @@ class AsyncConsoleAppenderTest {
     }
 
     @Test
-    void longLinesAreLimitedByTheirSizeAndTheLogResumes() {
-        log(2000, "x".repeat(4096));
+    void dropsLinesOverQueueByteLimitAndResumesLogging() {
+        logRepeatedly(2000, "x".repeat(4096));
         long kept = 2000 - console.droppedLines();
         assertThat(kept).isLessThan(AsyncConsoleAppender.BYTES_MAX / 4096);
 
-        reads.complete(true);
+        readerUnblocked.complete(true);
         await().until(() -> written.size() == kept);
-        log(1, "again");
+        logRepeatedly(1, "again");
 
         await().until(() -> written.get(written.size() - 1).contains("again"));
     }
@@ -74,15 +74,15 @@ class AsyncConsoleAppenderTest {
     @Tag("slow")
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aBlockedReaderDoesNotPreventAnExit() {
-        log(1, "line");
+    void blockedConsoleDoesNotPreventShutdown() {
+        logRepeatedly(1, "line");
         console.stop();
 
         assertThat(written).isEmpty();
     }
 
     @Test
-    void aWarningOfRatisPassesOnlyIfItAddsACause() {
+    void logsOnlyRatisWarningsWithNewCause() {
         console.addFilter(new RatisNoiseFilter());
         context.getLogger("org.apache.ratis.Any").addAppender(console);
         Logger ratis = context.getLogger("org.apache.ratis.Any");
@@ -98,7 +98,7 @@ class AsyncConsoleAppenderTest {
                 .doesNotContain("Follower failed", "member n3");
     }
 
-    private void log(int count, String message) {
+    private void logRepeatedly(int count, String message) {
         IntStream.range(0, count).forEach(i -> logger.info(message));
     }
 }

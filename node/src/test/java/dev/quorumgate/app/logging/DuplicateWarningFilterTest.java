@@ -16,39 +16,39 @@ class DuplicateWarningFilterTest {
     private final DuplicateWarningFilter filter = new DuplicateWarningFilter();
 
     @Test
-    void aWarningOfRatisPassesOnceInTenMinutes() {
+    void logsRepeatedRatisWarningOncePerTenMinutes() {
         String repeated =
                 "n1->n3-Handler: Failed appendEntries (Repeated 42 times in the last 5.005s): Connection refused, errorCount=77";
 
-        assertThat(passes(RATIS, Level.WARN, REFUSED, 0)).isTrue();
-        assertThat(passes(RATIS, Level.WARN, repeated, 9)).isFalse();
-        assertThat(passes(RATIS, Level.WARN, repeated, 10)).isTrue();
-        assertThat(passes(RATIS, Level.WARN, REFUSED, 11)).isFalse();
+        assertThat(passesFilter(RATIS, Level.WARN, REFUSED, 0)).isTrue();
+        assertThat(passesFilter(RATIS, Level.WARN, repeated, 9)).isFalse();
+        assertThat(passesFilter(RATIS, Level.WARN, repeated, 10)).isTrue();
+        assertThat(passesFilter(RATIS, Level.WARN, REFUSED, 11)).isFalse();
     }
 
     @Test
-    void otherMembersCausesLevelsAndLoggersPass() {
-        passes(RATIS, Level.WARN, REFUSED, 0);
+    void logsEventWithDifferentMemberCauseLevelOrLogger() {
+        passesFilter(RATIS, Level.WARN, REFUSED, 0);
 
-        assertThat(passes(RATIS, Level.WARN, REFUSED.replace("n3", "n2"), 0)).isTrue();
-        assertThat(passes(RATIS, Level.WARN, REFUSED.replace("refused", "reset"), 0))
+        assertThat(passesFilter(RATIS, Level.WARN, REFUSED.replace("n3", "n2"), 0)).isTrue();
+        assertThat(passesFilter(RATIS, Level.WARN, REFUSED.replace("refused", "reset"), 0))
                 .isTrue();
-        assertThat(passes(RATIS, Level.ERROR, REFUSED, 0)).isTrue();
-        assertThat(passes("dev.quorumgate.Any", Level.WARN, REFUSED, 0)).isTrue();
+        assertThat(passesFilter(RATIS, Level.ERROR, REFUSED, 0)).isTrue();
+        assertThat(passesFilter("dev.quorumgate.Any", Level.WARN, REFUSED, 0)).isTrue();
     }
 
     @Test
-    void aSnapshotThatKeepsFailingIsLoggedOnce() {
+    void logsRepeatedSnapshotFailureOnce() {
         String installer = "org.apache.ratis.server.impl.SnapshotInstallationHandler";
         for (int minute = 0; minute < 2; minute++) {
-            assertThat(passes(installer, Level.ERROR, "n1: installSnapshot failed", minute))
+            assertThat(passesFilter(installer, Level.ERROR, "n1: installSnapshot failed", minute))
                     .isEqualTo(minute == 0);
-            assertThat(passes(RATIS, Level.WARN, "n1: Failed chunk:" + UUID.randomUUID(), minute))
+            assertThat(passesFilter(RATIS, Level.WARN, "n1: Failed chunk:" + UUID.randomUUID(), minute))
                     .isEqualTo(minute == 0);
         }
     }
 
-    private boolean passes(String logger, Level level, String message, int minute) {
+    private boolean passesFilter(String logger, Level level, String message, int minute) {
         LoggingEvent event = new LoggingEvent();
         event.setLoggerName(logger);
         event.setLevel(level);

@@ -15,62 +15,62 @@ class LineEncoderTest {
 
     @Test
     void writesLogfmt() {
-        LoggingEvent event = event("pushed metrics are \"bad\"");
+        LoggingEvent event = warningEvent("pushed metrics are \"bad\"");
         event.addKeyValuePair(new KeyValuePair("method", "PUT"));
         event.addKeyValuePair(new KeyValuePair("err", "a\nb"));
         event.addKeyValuePair(new KeyValuePair("empty", ""));
 
-        assertThat(encoded(new LogfmtLine(), event))
+        assertThat(encode(new LogfmtLine(), event))
                 .isEqualTo("ts=2026-05-27T10:00:00.120Z level=warn caller=HttpServer"
                         + " msg=\"pushed metrics are \\\"bad\\\"\" method=PUT err=\"a\\nb\" empty=\"\"\n");
     }
 
     @Test
     void writesJson() {
-        LoggingEvent event = event("tab\there");
+        LoggingEvent event = warningEvent("tab\there");
         event.addKeyValuePair(new KeyValuePair("source", "127.0.0.1:1"));
         event.addKeyValuePair(new KeyValuePair("status", 200));
         event.addKeyValuePair(new KeyValuePair("duration_ms", 0.5));
         event.addKeyValuePair(new KeyValuePair("nothing", Double.NaN));
 
-        assertThat(encoded(new JsonLine(), event))
+        assertThat(encode(new JsonLine(), event))
                 .isEqualTo("{\"ts\":\"2026-05-27T10:00:00.120Z\",\"level\":\"warn\",\"caller\":\"HttpServer\","
                         + "\"msg\":\"tab\\there\",\"source\":\"127.0.0.1:1\",\"status\":200,"
                         + "\"duration_ms\":0.5,\"nothing\":\"NaN\"}\n");
     }
 
     @Test
-    void writesAStackTraceOnOneLine() {
+    void writesStackTraceOnOneLine() {
         LoggingEvent event = new LoggingEvent(
                 "", CONTEXT.getLogger("a.B"), Level.ERROR, "broken", new IllegalStateException("why"), null);
 
-        String line = encoded(new LogfmtLine(), event);
+        String line = encode(new LogfmtLine(), event);
 
         assertThat(line).contains("stack=\"java.lang.IllegalStateException: why\\n");
         assertThat(line.indexOf('\n')).isEqualTo(line.length() - 1);
     }
 
     @Test
-    void truncatesLongTextFromClients() {
-        LoggingEvent event = event("short");
+    void truncatesLongFieldValues() {
+        LoggingEvent event = warningEvent("short");
         event.addKeyValuePair(new KeyValuePair("err", "x".repeat(1 << 20)));
 
-        assertThat(encoded(new LogfmtLine(), event)).hasSizeLessThan(5000).endsWith("x... (1048576 characters)\"\n");
+        assertThat(encode(new LogfmtLine(), event)).hasSizeLessThan(5000).endsWith("x... (1048576 characters)\"\n");
     }
 
-    private static LoggingEvent event(String message) {
+    private static LoggingEvent warningEvent(String message) {
         LoggingEvent event = new LoggingEvent(
                 "", CONTEXT.getLogger("dev.quorumgate.http.server.HttpServer"), Level.WARN, message, null, null);
         event.setInstant(Instant.parse("2026-05-27T10:00:00.12Z"));
         return event;
     }
 
-    private static String encoded(LineFormat format, LoggingEvent event) {
+    private static String encode(LineFormat format, LoggingEvent event) {
         return new String(new LineEncoder(format).encode(event), StandardCharsets.UTF_8);
     }
 
     @Test
     void escapesAllControlCharacters() {
-        assertThat(encoded(new LogfmtLine(), event("a\u009b2J"))).contains("msg=\"a\\u009b2J\"");
+        assertThat(encode(new LogfmtLine(), warningEvent("a\u009b2J"))).contains("msg=\"a\\u009b2J\"");
     }
 }

@@ -36,7 +36,7 @@ class ScheduledBackupsTest {
     private Instant now = Instant.parse("2026-11-21T10:00:00Z");
     private long nanoTime;
     private long groups = 1;
-    private BackupSource source = this::write;
+    private BackupSource source = this::writeBackup;
 
     @BeforeEach
     void createDirectory() throws IOException {
@@ -44,107 +44,107 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void restartsNeitherAddNorPostponeABackup() throws Exception {
+    void restartsNeitherAddNorPostponeBackups() throws Exception {
         for (int i = 0; i < 13; i++) {
-            started().check(directory("a"));
-            pass(10);
+            newScheduler().backUpIfDue(backupDirectory("a"));
+            advanceMinutes(10);
         }
 
-        assertThat(directory("a").list())
-                .extracting(entry -> entry.taken().toString())
+        assertThat(backupDirectory("a").list())
+                .extracting(entry -> entry.takenAt().toString())
                 .containsExactly("2026-11-21T12:00:00Z", "2026-11-21T11:00:00Z");
-        assertThat(Files.getPosixFilePermissions(directory("a").list().get(0).file()))
+        assertThat(Files.getPosixFilePermissions(backupDirectory("a").list().get(0).file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(temp.resolve("last-backup")).hasContent("2026-11-21T12:00:00Z");
     }
 
     @Test
-    void deletesNoFileOfAnotherDataDirectoryOrOfAnOperator() throws Exception {
-        runHours(2, "a");
-        Path own = Files.writeString(temp.resolve("backups/monday.qgb"), "mine");
+    void keepsManualBackupsAndBackupsOfOtherDataDirectories() throws Exception {
+        runForHours(2, "a");
+        Path manualBackup = Files.writeString(temp.resolve("backups/monday.qgb"), "mine");
 
-        runHours(5, "b");
+        runForHours(5, "b");
 
-        assertThat(numbers("a")).containsExactly(2L, 1L);
-        assertThat(numbers("b")).containsExactly(5L, 4L);
-        assertThat(own).exists();
+        assertThat(serialNumbers("a")).containsExactly(2L, 1L);
+        assertThat(serialNumbers("b")).containsExactly(5L, 4L);
+        assertThat(manualBackup).exists();
     }
 
     @Test
-    void emptyBackupsDisplaceNoneAndPostponeNone() throws Exception {
-        runHours(2, "a");
+    void emptyBackupsNeitherEvictNorPostponeNonEmptyBackups() throws Exception {
+        runForHours(2, "a");
         groups = 0;
-        runHours(5, "a");
-        assertThat(numbers("a")).containsExactly(7L, 2L, 1L);
+        runForHours(5, "a");
+        assertThat(serialNumbers("a")).containsExactly(7L, 2L, 1L);
 
         groups = 1;
-        started().check(directory("a"));
-        assertThat(numbers("a")).containsExactly(8L, 2L);
+        newScheduler().backUpIfDue(backupDirectory("a"));
+        assertThat(serialNumbers("a")).containsExactly(8L, 2L);
     }
 
     @Test
-    void continuesAfterTheClockWasSetBack() throws Exception {
-        runHours(2, "a");
+    void continuesAfterClockIsSetBack() throws Exception {
+        runForHours(2, "a");
         now = now.minus(Duration.ofDays(400));
 
-        runHours(2, "a");
+        runForHours(2, "a");
 
-        assertThat(numbers("a")).containsExactly(4L, 3L);
+        assertThat(serialNumbers("a")).containsExactly(4L, 3L);
     }
 
     @Test
-    void aFlappingClockDisplacesNothing() throws Exception {
-        ScheduledBackups backups = started();
+    void flappingClockDoesNotEvictBackups() throws Exception {
+        ScheduledBackups backups = newScheduler();
         for (int i = 0; i < 10; i++) {
             now = now.plus(Duration.ofDays(i % 2 == 0 ? 1 : -1));
-            backups.check(directory("a"));
+            backups.backUpIfDue(backupDirectory("a"));
         }
 
-        assertThat(numbers("a")).containsExactly(1L);
+        assertThat(serialNumbers("a")).containsExactly(1L);
     }
 
     @Test
-    void aDamagedBackupIsDiscardedAndTriedAgain() throws Exception {
-        runHours(2, "a");
+    void discardsCorruptBackupAndRetries() throws Exception {
+        runForHours(2, "a");
         source = (out, stale) -> {
-            write(out, stale);
+            writeBackup(out, stale);
             out.write(0);
             return groups;
         };
-        ScheduledBackups backups = runHours(3, "a");
+        ScheduledBackups backups = runForHours(3, "a");
         assertThat(backups.status().problem().orElseThrow()).contains("damaged");
-        assertThat(numbers("a")).containsExactly(2L, 1L);
-        assertThat(directory("a").partial()).doesNotExist();
+        assertThat(serialNumbers("a")).containsExactly(2L, 1L);
+        assertThat(backupDirectory("a").partialFile()).doesNotExist();
 
-        source = this::write;
-        Files.writeString(directory("a").partial(), "left by a crash");
-        pass(1);
-        backups.check(directory("a"));
+        source = this::writeBackup;
+        Files.writeString(backupDirectory("a").partialFile(), "left by a crash");
+        advanceMinutes(1);
+        backups.backUpIfDue(backupDirectory("a"));
         assertThat(backups.status().problem()).isEmpty();
-        assertThat(numbers("a")).containsExactly(3L, 2L);
+        assertThat(serialNumbers("a")).containsExactly(3L, 2L);
     }
 
     @Test
-    void keepingFewerBackupsMakesRoomOnAFullDisk() throws Exception {
-        runHours(2, "a");
+    void loweringRetentionFreesSpaceOnFullDisk() throws Exception {
+        runForHours(2, "a");
         source = (out, stale) -> {
-            if (directory("a").list().size() > 1) {
+            if (backupDirectory("a").list().size() > 1) {
                 throw new IOException("No space left on device");
             }
-            return write(out, stale);
+            return writeBackup(out, stale);
         };
-        assertThat(runHours(1, "a").status().problem()).isPresent();
+        assertThat(runForHours(1, "a").status().problem()).isPresent();
 
-        started("--storage.reserve=16MiB", 1).check(directory("a"));
+        newScheduler("--storage.reserve=16MiB", 1).backUpIfDue(backupDirectory("a"));
 
-        assertThat(numbers("a")).containsExactly(3L);
+        assertThat(serialNumbers("a")).containsExactly(3L);
     }
 
     @Test
-    void leavesTheReserveOfTheDataDisk() throws Exception {
-        ScheduledBackups backups = started("--storage.reserve=1000000GiB");
+    void skipsBackupToProtectDiskReserve() throws Exception {
+        ScheduledBackups backups = newScheduler("--storage.reserve=1000000GiB");
 
-        backups.check(directory("a"));
+        backups.backUpIfDue(backupDirectory("a"));
 
         assertThat(backups.status().problem().orElseThrow()).contains("twice --storage.reserve");
         assertThat(temp.resolve("backups")).isEmptyDirectory();
@@ -152,37 +152,37 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void reportsAnAttemptThatHangsAndAMissingMajority() throws Exception {
-        ScheduledBackups backups = started();
+    void reportsHungAttemptAndQuorumLoss() throws Exception {
+        ScheduledBackups backups = newScheduler();
         source = (out, stale) -> {
-            pass(11);
+            advanceMinutes(11);
             assertThat(backups.status().problem().orElse("")).contains("may be unresponsive");
             throw new NoQuorumException("no leader", 3, List.of());
         };
 
-        backups.check(directory("a"));
+        backups.backUpIfDue(backupDirectory("a"));
 
         assertThat(backups.status().problem().orElseThrow()).contains("no quorum");
     }
 
-    private ScheduledBackups runHours(int hours, String dataDirectory) throws Exception {
-        ScheduledBackups backups = started();
+    private ScheduledBackups runForHours(int hours, String dataDirectory) throws Exception {
+        ScheduledBackups backups = newScheduler();
         for (int i = 0; i < hours; i++) {
-            pass(60);
-            backups.check(directory(dataDirectory));
+            advanceMinutes(60);
+            backups.backUpIfDue(backupDirectory(dataDirectory));
         }
         return backups;
     }
 
-    private ScheduledBackups started() throws Exception {
-        return started("--storage.reserve=16MiB");
+    private ScheduledBackups newScheduler() throws Exception {
+        return newScheduler("--storage.reserve=16MiB");
     }
 
-    private ScheduledBackups started(String reserve) throws Exception {
-        return started(reserve, 2);
+    private ScheduledBackups newScheduler(String reserve) throws Exception {
+        return newScheduler(reserve, 2);
     }
 
-    private ScheduledBackups started(String reserve, int keep) throws Exception {
+    private ScheduledBackups newScheduler(String reserve, int keep) throws Exception {
         NodeConfig config = NodeConfigReader.read(
                 List.of(
                         "--storage.path=" + temp,
@@ -200,7 +200,7 @@ class ScheduledBackupsTest {
                 () -> nanoTime);
     }
 
-    private long write(OutputStream out, boolean allowStale) throws IOException {
+    private long writeBackup(OutputStream out, boolean allowStale) throws IOException {
         assertThat(allowStale).isFalse();
         new BackupWriter(
                         out,
@@ -218,17 +218,17 @@ class ScheduledBackupsTest {
         return groups;
     }
 
-    private BackupDirectory directory(String dataDirectory) {
+    private BackupDirectory backupDirectory(String dataDirectory) {
         return new BackupDirectory(temp.resolve("backups"), "n1", dataDirectory);
     }
 
-    private List<Long> numbers(String dataDirectory) throws IOException {
-        return directory(dataDirectory).list().stream()
-                .map(BackupDirectory.Entry::number)
+    private List<Long> serialNumbers(String dataDirectory) throws IOException {
+        return backupDirectory(dataDirectory).list().stream()
+                .map(BackupDirectory.Entry::serialNumber)
                 .toList();
     }
 
-    private void pass(int minutes) {
+    private void advanceMinutes(int minutes) {
         now = now.plus(Duration.ofMinutes(minutes));
         nanoTime += Duration.ofMinutes(minutes).toNanos();
     }

@@ -9,20 +9,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AlarmRegistryTest {
-    private final List<Integer> alarmsWhenAnnounced = new ArrayList<>();
-    private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), this::announce);
+    private final List<Integer> alarmCountsSeen = new ArrayList<>();
+    private final AlarmRegistry registry = new AlarmRegistry(Clock.systemUTC(), this::onNewAlarm);
 
     @Test
-    void announcesEachNewAlarmOnceItIsListed() {
-        board.raise(Alarm.Kind.NOSPACE, "n1", "2 MiB are free");
-        board.raise(Alarm.Kind.NOSPACE, "n1", "1 MiB is free");
-        board.raise(Alarm.Kind.NOMEMORY, "n1", "the heap is full");
+    void notifiesListenerOnceAfterRegisteringNewAlarm() {
+        registry.raise(Alarm.Kind.NOSPACE, "n1", "2 MiB are free");
+        registry.raise(Alarm.Kind.NOSPACE, "n1", "1 MiB is free");
+        registry.raise(Alarm.Kind.NOMEMORY, "n1", "the heap is full");
 
-        assertThat(alarmsWhenAnnounced).containsExactly(1, 2);
-        assertThat(board.all()).extracting(Alarm::detail).contains("1 MiB is free");
+        assertThat(alarmCountsSeen).containsExactly(1, 2);
+        assertThat(registry.activeAlarms()).extracting(Alarm::detail).contains("1 MiB is free");
     }
 
-    private void announce() {
-        alarmsWhenAnnounced.add(board.all().size());
+    private void onNewAlarm() {
+        alarmCountsSeen.add(registry.activeAlarms().size());
     }
 }

@@ -20,93 +20,93 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskSpaceMonitorTest {
     private static final long RESERVE = 64L << 20;
 
-    private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), () -> {});
-    private final List<String> acts = new ArrayList<>();
+    private final AlarmRegistry registry = new AlarmRegistry(Clock.systemUTC(), () -> {});
+    private final List<String> actions = new ArrayList<>();
     private long free = 10 * RESERVE;
-    private boolean takesPushes = true;
+    private boolean acceptsPushes = true;
 
-    private final DiskSpaceMonitor watch = new DiskSpaceMonitor(
-            () -> new DiskSpaceMonitor.Room(Path.of("/data"), new NodeReport.Disk(free, 20 * RESERVE, RESERVE)),
+    private final DiskSpaceMonitor monitor = new DiskSpaceMonitor(
+            () -> new DiskSpaceMonitor.DirectorySpace(Path.of("/data"), new NodeReport.Disk(free, 20 * RESERVE, RESERVE)),
             "n1",
-            board,
-            new DiskSpaceMonitor.Owner() {
+            registry,
+            new DiskSpaceMonitor.NodeControl() {
                 @Override
-                public void end(String reason) {
-                    acts.add("ends: " + reason);
+                public void terminate(String reason) {
+                    actions.add("ends: " + reason);
                 }
 
                 @Override
-                public void shortenLog() {
-                    acts.add("shortens the log");
+                public void compactLog() {
+                    actions.add("shortens the log");
                 }
 
                 @Override
-                public boolean takesPushes() {
-                    return takesPushes;
+                public boolean acceptsPushes() {
+                    return acceptsPushes;
                 }
 
                 @Override
                 public void stop(String reason) {
-                    acts.add("stops: " + reason);
+                    actions.add("stops: " + reason);
                 }
             });
 
     @Test
-    void truncatesTheLogBeforeSpaceRunsOut() {
-        check(2 * RESERVE, 1);
-        check(2 * RESERVE - 1, 1);
-        assertThat(acts).isEmpty();
+    void truncatesLogBeforeSpaceRunsOut() {
+        checkWithFreeSpace(2 * RESERVE, 1);
+        checkWithFreeSpace(2 * RESERVE - 1, 1);
+        assertThat(actions).isEmpty();
 
-        check(2 * RESERVE - 1, 3);
-        check(2 * RESERVE, 3);
-        check(2 * RESERVE - 1, 3);
+        checkWithFreeSpace(2 * RESERVE - 1, 3);
+        checkWithFreeSpace(2 * RESERVE, 3);
+        checkWithFreeSpace(2 * RESERVE - 1, 3);
 
-        assertThat(acts).containsExactly("shortens the log");
-        assertThat(board.all()).isEmpty();
+        assertThat(actions).containsExactly("shortens the log");
+        assertThat(registry.activeAlarms()).isEmpty();
 
-        check(2 * RESERVE - 1, 114);
-        assertThat(acts).hasSize(1);
-        check(2 * RESERVE - 1, 1);
-        assertThat(acts).hasSize(2);
+        checkWithFreeSpace(2 * RESERVE - 1, 114);
+        assertThat(actions).hasSize(1);
+        checkWithFreeSpace(2 * RESERVE - 1, 1);
+        assertThat(actions).hasSize(2);
 
-        check(3 * RESERVE, 1);
-        check(2 * RESERVE - 1, 2);
+        checkWithFreeSpace(3 * RESERVE, 1);
+        checkWithFreeSpace(2 * RESERVE - 1, 2);
 
-        assertThat(acts).hasSize(3);
+        assertThat(actions).hasSize(3);
     }
 
     @Test
-    void raisesTheAlarmBelowTheReserveAndClearsItWhenSpaceStaysFree() {
-        check(RESERVE, 1);
-        assertThat(board.all()).isEmpty();
+    void raisesAlarmBelowReserveUntilSpaceStaysFree() {
+        checkWithFreeSpace(RESERVE, 1);
+        assertThat(registry.activeAlarms()).isEmpty();
 
-        check(RESERVE - 1, 1);
-        check(12L << 20, 1);
-        assertThat(board.all()).singleElement().satisfies(alarm -> {
+        checkWithFreeSpace(RESERVE - 1, 1);
+        checkWithFreeSpace(12L << 20, 1);
+        assertThat(registry.activeAlarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.NOSPACE);
             assertThat(alarm.member()).isEqualTo("n1");
             assertThat(alarm.detail()).startsWith("12 MiB are free on the disk of '/data', 64 MiB must stay free");
         });
 
-        check(RESERVE * 3 / 2 - 1, 9);
-        check(RESERVE * 3 / 2, 3);
-        assertThat(board.all()).hasSize(1);
+        checkWithFreeSpace(RESERVE * 3 / 2 - 1, 9);
+        checkWithFreeSpace(RESERVE * 3 / 2, 3);
+        assertThat(registry.activeAlarms()).hasSize(1);
 
-        check(RESERVE * 3 / 2, 1);
-        assertThat(board.all()).isEmpty();
+        checkWithFreeSpace(RESERVE * 3 / 2, 1);
+        assertThat(registry.activeAlarms()).isEmpty();
     }
 
     @Test
-    void stopsTheNodeOnceWhenSpaceStaysAtTheMinimum() {
-        check(RESERVE / 4, 20);
-        check(RESERVE / 4 - 1, 15);
-        check(RESERVE / 4, 1);
-        check(RESERVE / 4 - 1, 15);
-        assertThat(acts).isEmpty();
+    void stopsNodeOnceWhenSpaceStaysBelowQuarterOfReserve() {
+        checkWithFreeSpace(RESERVE / 4, 20);
+        checkWithFreeSpace(RESERVE / 4 - 1, 15);
+        checkWithFreeSpace(RESERVE / 4, 1);
+        checkWithFreeSpace(RESERVE / 4 - 1, 15);
+        assertThat(actions).isEmpty();
 
-        check(RESERVE / 4 - 1, 40);
+        checkWithFreeSpace(RESERVE / 4 - 1, 40);
 
-        assertThat(acts)
+        assertThat(actions)
                 .singleElement()
                 .asString()
                 .startsWith("stops: 15 MiB are free on the disk of '/data'")
@@ -115,41 +115,41 @@ class DiskSpaceMonitorTest {
     }
 
     @Test
-    void keepsTheNodeRunningWhilePushesAreRefusedAnyway() {
-        takesPushes = false;
-        check(0, 50);
+    void keepsNodeRunningOnFullDiskWhilePushesAreRejected() {
+        acceptsPushes = false;
+        checkWithFreeSpace(0, 50);
 
-        assertThat(acts).isEmpty();
-        assertThat(board.has(Alarm.Kind.NOSPACE, "n1")).isTrue();
+        assertThat(actions).isEmpty();
+        assertThat(registry.isRaised(Alarm.Kind.NOSPACE, "n1")).isTrue();
     }
 
     @Test
-    void refusesToStartWithoutDiskSpace(@TempDir Path storage) throws IOException {
-        DiskSpaceMonitor.requireRoom(storage, 1);
+    void startupFailsWithoutDiskSpace(@TempDir Path storage) throws IOException {
+        DiskSpaceMonitor.requireFreeSpace(storage, 1);
 
-        assertThatThrownBy(() -> DiskSpaceMonitor.requireRoom(storage, 1L << 60))
+        assertThatThrownBy(() -> DiskSpaceMonitor.requireFreeSpace(storage, 1L << 60))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(storage.toString())
                 .hasMessageEndingWith("then start this node again");
     }
 
     @Test
-    void checksLessOftenOnlyWhileThereIsPlentyOfSpace() {
-        check(100L << 30, 1);
-        assertThat(watch.periodMillis()).isEqualTo(1000);
+    void checksLessOftenOnlyWithAmpleSpaceAndNoAlarm() {
+        checkWithFreeSpace(100L << 30, 1);
+        assertThat(monitor.periodMillis()).isEqualTo(1000);
 
-        check(4L << 30, 1);
-        assertThat(watch.periodMillis()).isEqualTo(250);
+        checkWithFreeSpace(4L << 30, 1);
+        assertThat(monitor.periodMillis()).isEqualTo(250);
 
-        check(RESERVE - 1, 1);
-        check(100L << 30, 1);
-        assertThat(watch.periodMillis()).as("until the alarm is cleared").isEqualTo(250);
+        checkWithFreeSpace(RESERVE - 1, 1);
+        checkWithFreeSpace(100L << 30, 1);
+        assertThat(monitor.periodMillis()).as("until the alarm is cleared").isEqualTo(250);
     }
 
-    private void check(long freeBytes, int times) {
+    private void checkWithFreeSpace(long freeBytes, int times) {
         free = freeBytes;
         for (int i = 0; i < times; i++) {
-            watch.check();
+            monitor.check();
         }
     }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
  * does.
  */
 class HeapMonitorTest {
-    private int alarms;
-    private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), () -> alarms++);
+    private int alarmCount;
+    private final AlarmRegistry registry = new AlarmRegistry(Clock.systemUTC(), () -> alarmCount++);
     private long used;
     private long garbage;
     private int collections;
@@ -24,15 +24,15 @@ class HeapMonitorTest {
     private long cached;
     private long heldByReads;
     private CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
-    private final List<Long> offered = new ArrayList<>();
-    private final HeapMonitor.Reads reads = new HeapMonitor.Reads() {
+    private final List<Long> growthLimits = new ArrayList<>();
+    private final HeapMonitor.ReadPath reads = new HeapMonitor.ReadPath() {
         @Override
-        public void limitGrowth(long room) {
-            offered.add(room);
+        public void limitCacheGrowth(long headroom) {
+            growthLimits.add(headroom);
         }
 
         @Override
-        public LongSupplier giveWay() {
+        public LongSupplier releaseMemory() {
             garbage += cached;
             cached = 0;
             return () -> heldByReads;
@@ -46,7 +46,7 @@ class HeapMonitorTest {
     private boolean tablesCanShrink;
     private boolean isTight;
     private long requestBytes;
-    private final HeapMonitor.Contents contents = new HeapMonitor.Contents() {
+    private final HeapMonitor.HeapContents contents = new HeapMonitor.HeapContents() {
         @Override
         public long storeBytes() {
             return storeSize;
@@ -58,12 +58,12 @@ class HeapMonitorTest {
         }
 
         @Override
-        public boolean tablesCanShrink() {
+        public boolean canShrinkTables() {
             return tablesCanShrink;
         }
 
         @Override
-        public void setTight(boolean tight) {
+        public void setUnderPressure(boolean tight) {
             isTight = tight;
         }
 
@@ -73,178 +73,178 @@ class HeapMonitorTest {
         }
 
         @Override
-        public boolean groupsMatter() {
+        public boolean isGroupMemorySignificant() {
             return storeSize > 0;
         }
     };
-    private final HeapMonitor watch = new HeapMonitor(
-            () -> used + garbage + cached + heldByReads, contents, 100, this::collect, reads, "n1", board);
+    private final HeapMonitor monitor = new HeapMonitor(
+            () -> used + garbage + cached + heldByReads, contents, 100, this::simulateGc, reads, "n1", registry);
 
     @Test
-    void isRaisedWhenTwoCollectionsFreeNothing() {
+    void raisesAlarmWhenTwoGcsFreeNothing() {
         used = 80;
-        check(2);
-        assertThat(isRaised()).isFalse();
+        runChecks(2);
+        assertThat(isAlarmRaised()).isFalse();
 
-        check(1);
+        runChecks(1);
 
-        assertThat(isRaised()).isTrue();
-        assertThat(alarms).isOne();
-        assertThat(watch.hasRoom()).isFalse();
+        assertThat(isAlarmRaised()).isTrue();
+        assertThat(alarmCount).isOne();
+        assertThat(monitor.hasHeadroom()).isFalse();
         assertThat(collections).isEqualTo(2);
     }
 
     @Test
-    void aBurstRaisesNoAlarmUnlessTheHeapIsAboutToOverflow() {
+    void requestBurstRaisesAlarmOnlyIfHeapIsNearlyExhausted() {
         used = 89;
         requestBytes = 20;
-        check(10);
+        runChecks(10);
         assertThat(collections).isZero();
 
         used = 90;
-        check(10);
-        assertThat(alarms).isPositive();
+        runChecks(10);
+        assertThat(alarmCount).isPositive();
     }
 
     @Test
-    void groupsThatTheClusterHasDeletedRaiseNoAlarmOnANodeThatCatchesUp() {
+    void alreadyDeletedGroupsRaiseNoAlarmDuringCatchUp() {
         caughtUp = new CompletableFuture<>();
         used = 83;
-        check(10);
+        runChecks(10);
         garbage = 10;
-        check(10);
+        runChecks(10);
 
         used = 20;
         garbage = 63;
         caughtUp.complete(null);
-        check(10);
+        runChecks(10);
 
-        assertThat(alarms).isZero();
+        assertThat(alarmCount).isZero();
         assertThat(isTight).isFalse();
     }
 
     @Test
-    void isRaisedAsSoonAsANodeWithAFullHeapHasCaughtUp() {
+    void raisesAlarmIfHeapIsStillFullAfterCatchUp() {
         caughtUp = CompletableFuture.failedFuture(new IllegalStateException("no leader"));
         used = 83;
-        check(10);
-        assertThat(isRaised()).isFalse();
+        runChecks(10);
+        assertThat(isAlarmRaised()).isFalse();
 
         caughtUp = CompletableFuture.completedFuture(null);
-        check(2);
+        runChecks(2);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void aHeapThatIsAboutToOverflowRaisesTheAlarmOnANodeThatCatchesUp() {
+    void nearlyExhaustedHeapRaisesAlarmDuringCatchUp() {
         caughtUp = new CompletableFuture<>();
         used = 90;
         storeSize = 70;
 
-        check(3);
+        runChecks(3);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void theAlarmOfANodeThatCatchesUpWaitsASecondIfItsStoreHasNotGrown() {
+    void delaysAlarmDuringCatchUpIfStoreHasNotGrown() {
         caughtUp = new CompletableFuture<>();
         used = 90;
 
-        check(5);
-        assertThat(isRaised()).isFalse();
-        check(1);
+        runChecks(5);
+        assertThat(isAlarmRaised()).isFalse();
+        runChecks(1);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void aNodeThatCatchesUpCollectsOnceASecondUnlessItsStoreGrows() {
+    void runsGcOncePerSecondDuringCatchUpUnlessStoreGrows() {
         caughtUp = new CompletableFuture<>();
         used = 89;
         heldByReads = 2;
         storeSize = 70;
-        check(2);
+        runChecks(2);
         collections = 0;
 
-        for (long millis = 0; millis < 10_000; millis += watch.periodMillis()) {
-            check(1);
+        for (long millis = 0; millis < 10_000; millis += monitor.periodMillis()) {
+            runChecks(1);
         }
 
         assertThat(collections).isEqualTo(10);
-        assertThat(isRaised()).isFalse();
+        assertThat(isAlarmRaised()).isFalse();
 
         used = 92;
         storeSize = 73;
-        check(2);
+        runChecks(2);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void tablesGiveWayBeforeTheAlarm() {
+    void shrinksTableQuotasBeforeRaisingAlarm() {
         used = 82;
         tablesCanShrink = true;
-        check(10);
+        runChecks(10);
         assertThat(isTight).isTrue();
 
         used = 72;
         garbage = 10;
         tablesCanShrink = false;
-        check(10);
-        assertThat(alarms).isZero();
+        runChecks(10);
+        assertThat(alarmCount).isZero();
         assertThat(isTight).isTrue();
 
         used = 59;
-        check(1);
+        runChecks(1);
         assertThat(isTight).isFalse();
     }
 
     @Test
-    void tablesThatDoNotShrinkDelayTheAlarmOnlyBriefly() {
+    void raisesAlarmIfTablesDoNotShrinkInTime() {
         used = 82;
         tablesCanShrink = true;
 
-        check(30);
+        runChecks(30);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void theAlarmSaysWhatHoldsTheHeapAndBlamesNoGroupsWithoutAny() {
+    void alarmListsHeapUsageWithoutDeletionHintIfStoreIsEmpty() {
         used = 85;
 
-        check(3);
+        runChecks(3);
 
-        assertThat(board.all().get(0).detail()).contains("connections 70 B").doesNotContain("delete groups");
+        assertThat(registry.activeAlarms().get(0).detail()).contains("connections 70 B").doesNotContain("delete groups");
     }
 
     @Test
-    void theAlarmShowsHowMuchIsLeftToDelete() {
+    void alarmShowsCurrentAndTargetUsage() {
         used = 85;
-        check(12);
+        runChecks(12);
         used = 78;
 
-        check(240);
+        runChecks(240);
 
-        assertThat(board.all())
+        assertThat(registry.activeAlarms())
                 .singleElement()
                 .extracting(Alarm::detail)
                 .asString()
                 .contains("78 ", "until usage is below 75 ");
-        assertThat(alarms).isOne();
+        assertThat(alarmCount).isOne();
     }
 
     @Test
-    void garbageRaisesNoAlarmAndIsCollectedRarely() {
+    void garbageRaisesNoAlarmAndRarelyTriggersGc() {
         used = 30;
         for (int i = 0; i < 240; i++) {
             garbage = i % 10 == 9 ? 55 : garbage;
-            check(1);
+            runChecks(1);
         }
 
-        assertThat(isRaised()).isFalse();
+        assertThat(isAlarmRaised()).isFalse();
         assertThat(collections).isEqualTo(2);
     }
 
@@ -252,34 +252,34 @@ class HeapMonitorTest {
     void checksMoreOftenWhenTheHeapIsNearlyFull() {
         used = 30;
         garbage = 55;
-        check(2);
+        runChecks(2);
         used = 90;
 
-        check(6);
+        runChecks(6);
 
-        assertThat(isRaised()).isTrue();
+        assertThat(isAlarmRaised()).isTrue();
     }
 
     @Test
-    void doesNotWaitForTheNextCollectionWhileTheStoreGrows() {
+    void skipsGcBackoffWhileStoreGrows() {
         used = 70;
         storeSize = 7000;
         garbage = 12;
-        check(2);
+        runChecks(2);
         used = 80;
         storeSize = 8000;
 
-        check(2);
-        assertThat(watch.periodMillis()).isEqualTo(50);
-        check(1);
+        runChecks(2);
+        assertThat(monitor.periodMillis()).isEqualTo(50);
+        runChecks(1);
 
-        assertThat(isRaised()).isTrue();
-        assertThat(watch.periodMillis()).isEqualTo(250);
+        assertThat(isAlarmRaised()).isTrue();
+        assertThat(monitor.periodMillis()).isEqualTo(250);
     }
 
     @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
-        HeapMonitor large = new HeapMonitor(() -> used, contents, 1000L << 20, this::collect, reads, "n1", board);
+        HeapMonitor large = new HeapMonitor(() -> used, contents, 1000L << 20, this::simulateGc, reads, "n1", registry);
         used = 500L << 20;
         assertThat(large.periodMillis()).isEqualTo(1000);
 
@@ -288,9 +288,9 @@ class HeapMonitorTest {
     }
 
     @Test
-    void waitsHalfAMinuteBetweenCollectionsAlsoWithFewerChecks() {
+    void gcIntervalStays30SecondsAtLowerCheckRate() {
         HeapMonitor large =
-                new HeapMonitor(() -> used + garbage, contents, 1000L << 20, this::collect, reads, "n1", board);
+                new HeapMonitor(() -> used + garbage, contents, 1000L << 20, this::simulateGc, reads, "n1", registry);
         garbage = 850L << 20;
         large.check();
         for (int second = 0; second < 30; second++) {
@@ -304,25 +304,25 @@ class HeapMonitorTest {
 
     /** A large request may briefly occupy half of the heap. */
     @Test
-    void aSingleRequestRaisesNoAlarm() {
+    void briefUsageSpikeRaisesNoAlarm() {
         used = 85;
-        check(2);
+        runChecks(2);
         used = 40;
-        check(2);
+        runChecks(2);
 
-        assertThat(isRaised()).isFalse();
+        assertThat(isAlarmRaised()).isFalse();
     }
 
     @Test
-    void theCacheGivesWayInsteadOfRaisingTheAlarm() {
+    void clearsCacheInsteadOfRaisingAlarm() {
         used = 70;
         cached = 12;
 
-        check(10);
+        runChecks(10);
 
-        assertThat(isRaised()).isFalse();
+        assertThat(isAlarmRaised()).isFalse();
         assertThat(cached).isZero();
-        assertThat(offered).containsExactly(0L, 5L);
+        assertThat(growthLimits).containsExactly(0L, 5L);
     }
 
     @Test
@@ -331,75 +331,75 @@ class HeapMonitorTest {
         cached = 12;
         garbage = 45;
 
-        check(10);
+        runChecks(10);
 
         assertThat(cached).isEqualTo(12);
     }
 
     @Test
-    void oldViewsNeitherRaiseTheAlarmNorProlongIt() {
+    void oldStateViewsNeitherRaiseNorProlongAlarm() {
         used = 78;
         heldByReads = 6;
-        check(240);
-        assertThat(isRaised()).isFalse();
+        runChecks(240);
+        assertThat(isAlarmRaised()).isFalse();
 
         used = 85;
-        check(10);
-        assertThat(isRaised()).isTrue();
+        runChecks(10);
+        assertThat(isAlarmRaised()).isTrue();
 
         used = 72;
-        check(20);
-        assertThat(isRaised()).isFalse();
+        runChecks(20);
+        assertThat(isAlarmRaised()).isFalse();
     }
 
     @Test
-    void clearsWhenGroupsAreDeleted() {
+    void clearsAlarmWhenGroupsAreDeleted() {
         used = 85;
-        check(3);
+        runChecks(3);
         used = 20;
         garbage = 58; // until the next GC
-        check(4);
+        runChecks(4);
 
-        assertThat(isRaised()).isFalse();
+        assertThat(isAlarmRaised()).isFalse();
     }
 
     @Test
-    void collectsLessOftenWhileTheAlarmLasts() {
+    void runsGcLessOftenWhileAlarmIsActive() {
         used = 85;
-        check(3 + 240);
+        runChecks(3 + 240);
         assertThat(collections).isEqualTo(2 + 5);
 
         used = 79;
-        check(240);
-        assertThat(isRaised()).isTrue();
+        runChecks(240);
+        assertThat(isAlarmRaised()).isTrue();
         used = 74;
-        check(1);
-        assertThat(isRaised()).isFalse();
+        runChecks(1);
+        assertThat(isAlarmRaised()).isFalse();
     }
 
-    private void check(int times) {
+    private void runChecks(int times) {
         for (int i = 0; i < times; i++) {
-            watch.check();
+            monitor.check();
         }
     }
 
-    private void collect() {
+    private void simulateGc() {
         garbage = 0;
         collections++;
     }
 
-    private boolean isRaised() {
-        return board.has(Alarm.Kind.NOMEMORY, "n1");
+    private boolean isAlarmRaised() {
+        return registry.isRaised(Alarm.Kind.NOMEMORY, "n1");
     }
 
     @Test
     void newRequestsDoNotClearTheAlarm() {
         used = 82;
-        check(10);
+        runChecks(10);
 
         requestBytes = 20;
-        check(10);
+        runChecks(10);
 
-        assertThat(board.has(Alarm.Kind.NOMEMORY, "n1")).isTrue();
+        assertThat(registry.isRaised(Alarm.Kind.NOMEMORY, "n1")).isTrue();
     }
 }

@@ -23,116 +23,116 @@ import org.junit.jupiter.api.Test;
 class LeaderMonitorTest {
     private static final NodeId SELF = NodeId.of("n1");
     private static final NodeId OTHER = NodeId.of("n2");
-    private static final int LONG = 12;
+    private static final int ROUNDS_TO_ALARM = 12;
 
-    private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), () -> {});
+    private final AlarmRegistry registry = new AlarmRegistry(Clock.systemUTC(), () -> {});
     private final TestReports reports = new TestReports();
-    private final LeaderMonitor watch = new LeaderMonitor(SELF, board, Duration.ofSeconds(1), reports::nanos);
+    private final LeaderMonitor monitor = new LeaderMonitor(SELF, registry, Duration.ofSeconds(1), reports::nanos);
     private ClusterConfiguration members = SampleReport.MEMBERS;
-    private boolean isAside;
+    private boolean isFenced;
 
     @Test
-    void aRunningMajorityWithoutALeaderIsUnhealthyUntilItHasOne() {
-        rounds(LONG, Optional.empty(), () -> answer(Role.CANDIDATE));
+    void isUnhealthyWhileRunningQuorumHasNoLeader() {
+        runRounds(ROUNDS_TO_ALARM, Optional.empty(), () -> reportPeerRole(Role.CANDIDATE));
 
-        assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
-        assertThat(watch.unhealthyBecause()).isPresent();
+        assertThat(registry.activeAlarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
+        assertThat(monitor.unhealthyReason()).isPresent();
 
-        rounds(1, Optional.of(OTHER), () -> {});
-        assertAllIsWell();
+        runRounds(1, Optional.of(OTHER), () -> {});
+        assertHealthyWithoutAlarms();
     }
 
     @Test
-    void theSurvivorOfALostMajorityRaisesTheAlarmAndIsNotToBeRestarted() {
-        answer(Role.FOLLOWER);
+    void raisesAlarmButStaysHealthyAfterQuorumLoss() {
+        reportPeerRole(Role.FOLLOWER);
 
-        rounds(LONG, Optional.empty(), () -> {});
+        runRounds(ROUNDS_TO_ALARM, Optional.empty(), () -> {});
 
-        assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
-        assertThat(watch.unhealthyBecause()).isEmpty();
+        assertThat(registry.activeAlarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
+        assertThat(monitor.unhealthyReason()).isEmpty();
     }
 
     @Test
-    void aLeaderThatKeepsHearingAnotherOneIsUnhealthy() {
-        rounds(LONG, Optional.of(SELF), () -> answer(Role.LEADER));
+    void leaderIsUnhealthyWhileSecondLeaderPersists() {
+        runRounds(ROUNDS_TO_ALARM, Optional.of(SELF), () -> reportPeerRole(Role.LEADER));
 
-        assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.TWO_LEADERS);
-        assertThat(watch.unhealthyBecause()).isPresent();
+        assertThat(registry.activeAlarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.TWO_LEADERS);
+        assertThat(monitor.unhealthyReason()).isPresent();
 
-        rounds(4, Optional.of(SELF), () -> {});
-        assertAllIsWell();
+        runRounds(4, Optional.of(SELF), () -> {});
+        assertHealthyWithoutAlarms();
     }
 
     @Test
     void electionsRaiseNoAlarm() {
         for (int i = 0; i < 3; i++) {
-            rounds(LONG, Optional.of(OTHER), watch::heardAnotherLeader);
-            assertAllIsWell();
-            rounds(5, Optional.empty(), () -> answer(Role.CANDIDATE));
-            assertAllIsWell();
-            rounds(2, Optional.of(SELF), watch::heardAnotherLeader); // a stale leader
-            rounds(LONG, Optional.of(SELF), () -> answer(Role.FOLLOWER));
-            assertAllIsWell();
+            runRounds(ROUNDS_TO_ALARM, Optional.of(OTHER), monitor::recordOtherLeader);
+            assertHealthyWithoutAlarms();
+            runRounds(5, Optional.empty(), () -> reportPeerRole(Role.CANDIDATE));
+            assertHealthyWithoutAlarms();
+            runRounds(2, Optional.of(SELF), monitor::recordOtherLeader); // a stale leader
+            runRounds(ROUNDS_TO_ALARM, Optional.of(SELF), () -> reportPeerRole(Role.FOLLOWER));
+            assertHealthyWithoutAlarms();
         }
     }
 
     @Test
-    void aNodeThatWaitsToBeAddedNeedsNoLeader() {
+    void joiningNodeRaisesNoAlarmWithoutLeader() {
         members = ClusterConfiguration.NONE;
 
-        rounds(LONG, Optional.empty(), () -> {});
+        runRounds(ROUNDS_TO_ALARM, Optional.empty(), () -> {});
 
-        assertAllIsWell();
+        assertHealthyWithoutAlarms();
     }
 
     @Test
-    void neitherAStartingVoterNorANonVoterMakesARunningMajority() {
-        rounds(
-                LONG,
+    void startingVotersAndNonVotersDoNotCountTowardQuorum() {
+        runRounds(
+                ROUNDS_TO_ALARM,
                 Optional.empty(),
-                () -> reports.answer(SampleReport.of("n2").role(Role.NONE), SampleReport.of("n4")));
+                () -> reports.recordResponses(SampleReport.of("n2").role(Role.NONE), SampleReport.of("n4")));
 
-        assertThat(board.all()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
-        assertThat(watch.unhealthyBecause()).isEmpty();
+        assertThat(registry.activeAlarms()).extracting(Alarm::kind).containsExactly(Alarm.Kind.NO_LEADER);
+        assertThat(monitor.unhealthyReason()).isEmpty();
     }
 
     @Test
-    void aNodeThatHasSteppedAsideNeedsNoLeader() {
-        isAside = true;
+    void fencedNodeRaisesNoAlarmWithoutLeader() {
+        isFenced = true;
 
-        rounds(LONG, Optional.empty(), () -> {});
+        runRounds(ROUNDS_TO_ALARM, Optional.empty(), () -> {});
 
-        assertAllIsWell();
+        assertHealthyWithoutAlarms();
     }
 
-    private void answer(Role role) {
-        reports.answer(SampleReport.of("n2").role(role));
+    private void reportPeerRole(Role role) {
+        reports.recordResponses(SampleReport.of("n2").role(role));
     }
 
-    private void rounds(int count, Optional<NodeId> leader, Runnable inEach) {
+    private void runRounds(int count, Optional<NodeId> leader, Runnable beforeRound) {
         for (int i = 0; i < count; i++) {
-            inEach.run();
-            reports.advance(Duration.ofSeconds(1));
+            beforeRound.run();
+            reports.advanceClock(Duration.ofSeconds(1));
             long leaderTerm = leader.equals(Optional.of(SELF)) ? 7 : 0;
             NodeReport.Disk disk = SampleReport.of("n1").build().disk();
-            watch.check(
+            monitor.check(
                     new LocalState(
                             SELF,
                             members,
                             leader,
                             leaderTerm,
                             false,
-                            isAside,
+                            isFenced,
                             0,
                             Duration.ZERO,
                             TableQuota.UNLIMITED,
                             disk),
-                    reports.table.snapshot(members, SELF));
+                    reports.memberReports.snapshot(members, SELF));
         }
     }
 
-    private void assertAllIsWell() {
-        assertThat(board.all()).isEmpty();
-        assertThat(watch.unhealthyBecause()).isEmpty();
+    private void assertHealthyWithoutAlarms() {
+        assertThat(registry.activeAlarms()).isEmpty();
+        assertThat(monitor.unhealthyReason()).isEmpty();
     }
 }

@@ -27,30 +27,30 @@ class FailoverPolicyTest {
         60000,   5, 600, 1,  6, true
         60000, 600, 600, 1,  6, true
         """)
-    void aLeaderYieldsOnlyToAnElectionThatHelps(
-            int own, int second, int third, int election, int push, boolean yields) {
-        FailoverPolicy rule = new FailoverPolicy(Duration.ofSeconds(election), Duration.ofSeconds(push));
+    void failsOverOnlyIfFsyncLatenciesJustifyElection(
+            int leaderMillis, int n2Millis, int n3Millis, int electionSeconds, int pushSeconds, boolean failsOver) {
+        FailoverPolicy policy = new FailoverPolicy(Duration.ofSeconds(electionSeconds), Duration.ofSeconds(pushSeconds));
         TestReports reports = new TestReports();
-        reports.answer(
-                SampleReport.of("n2").syncMillis(second),
-                SampleReport.of("n3").syncMillis(third),
+        reports.recordResponses(
+                SampleReport.of("n2").syncMillis(n2Millis),
+                SampleReport.of("n3").syncMillis(n3Millis),
                 SampleReport.of("n4"));
 
-        assertThat(rule.isWorthIt(Duration.ofMillis(own), false, reports.rows(), 3))
-                .isEqualTo(yields);
+        assertThat(policy.shouldFailOver(Duration.ofMillis(leaderMillis), false, reports.peerStatuses(), 3))
+                .isEqualTo(failsOver);
     }
 
     @Test
-    void aCandidateWaitsForASlowVoterOnlyIfItMayNeedIt() {
-        assertThat(latencyBesideASlowVoter(SampleReport.of("n3"))).hasMillis(5);
-        assertThat(latencyBesideASlowVoter(SampleReport.of("n3").role(RaftStatus.Role.LEADER)))
+    void quorumLatencyIncludesSlowVoterOnlyIfVoteMayBeNeeded() {
+        assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3"))).hasMillis(5);
+        assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3").role(RaftStatus.Role.LEADER)))
                 .hasMillis(600);
-        assertThat(latencyBesideASlowVoter(SampleReport.of("n3").impaired())).hasMillis(600);
+        assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3").markImpaired())).hasMillis(600);
     }
 
-    private static Duration latencyBesideASlowVoter(SampleReport fast) {
+    private static Duration quorumLatencyWithSlowVoter(SampleReport fast) {
         TestReports reports = new TestReports();
-        reports.answer(SampleReport.of("n2").syncMillis(600), fast.syncMillis(5), SampleReport.of("n4"));
-        return FailoverPolicy.quorumSyncLatency(reports.rows(), 3);
+        reports.recordResponses(SampleReport.of("n2").syncMillis(600), fast.syncMillis(5), SampleReport.of("n4"));
+        return FailoverPolicy.quorumSyncLatency(reports.peerStatuses(), 3);
     }
 }

@@ -13,94 +13,94 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FencingPolicyTest {
-    private static final boolean SICK = true;
-    private static final boolean WELL = false;
+    private static final boolean DEGRADED = true;
+    private static final boolean HEALTHY = false;
 
     private final TestReports reports = new TestReports();
-    private final FencingPolicy rule = new FencingPolicy();
+    private final FencingPolicy policy = new FencingPolicy();
     private final SampleReport n2 = SampleReport.of("n2");
     private final SampleReport n3 = SampleReport.of("n3");
     private boolean mustLead;
 
     @Test
-    void stepsAsideAfterAGraceAndReturnsAfterARecovery() {
-        assertThat(isAsideAfter(2, SICK, n2, n3)).isFalse();
-        assertThat(isAsideAfter(1, SICK, n2, n3)).isTrue();
-        assertThat(isAsideAfter(2, WELL, n2, n3)).isTrue();
-        assertThat(isAsideAfter(1, WELL, n2, n3)).isFalse();
-        assertThat(rule.impairment()).isEmpty();
+    void fencesAfterGracePeriodAndUnfencesAfterRecovery() {
+        assertThat(isFencedAfter(2, DEGRADED, n2, n3)).isFalse();
+        assertThat(isFencedAfter(1, DEGRADED, n2, n3)).isTrue();
+        assertThat(isFencedAfter(2, HEALTHY, n2, n3)).isTrue();
+        assertThat(isFencedAfter(1, HEALTHY, n2, n3)).isFalse();
+        assertThat(policy.impairment()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"2, true", "4, true", "20, false"})
-    void hiccupsTakeNoNodeOutButFrequentOnesAreReported(int secondsBetween, boolean isReported) {
+    void briefImpairmentsNeverFenceButAreReportedIfFrequent(int secondsBetween, boolean isReported) {
         for (int i = 0; i < 15; i++) {
-            assertThat(isAsideAfter(secondsBetween, WELL, n2, n3)).isFalse();
-            assertThat(isAsideAfter(2, SICK, n2, n3)).isFalse();
+            assertThat(isFencedAfter(secondsBetween, HEALTHY, n2, n3)).isFalse();
+            assertThat(isFencedAfter(2, DEGRADED, n2, n3)).isFalse();
         }
-        assertThat(rule.isLasting()).isEqualTo(isReported);
+        assertThat(policy.isImpairmentPersistent()).isEqualTo(isReported);
     }
 
     @Test
-    void staysIfAnotherVoterHasTroubleToo() {
-        assertThat(isAsideAfter(60, SICK, n2, n3.impaired())).isFalse();
-        assertThat(rule.isLasting()).isTrue();
+    void doesNotFenceIfAnotherVoterIsImpaired() {
+        assertThat(isFencedAfter(60, DEGRADED, n2, n3.markImpaired())).isFalse();
+        assertThat(policy.isImpairmentPersistent()).isTrue();
     }
 
     @Test
-    void aMemberWithoutAVoteIsNoSubstitute() {
-        assertThat(isAsideAfter(60, SICK, n2, SampleReport.of("n4"))).isFalse();
+    void nonVoterDoesNotCountTowardRemainingQuorum() {
+        assertThat(isFencedAfter(60, DEGRADED, n2, SampleReport.of("n4"))).isFalse();
     }
 
     @Test
-    void returnsIfAnotherVoterMissesSeveralPolls() {
-        assertThat(isAsideAfter(3, SICK, n2, n3)).isTrue();
+    void unfencesIfAnotherVoterMissesSeveralPolls() {
+        assertThat(isFencedAfter(3, DEGRADED, n2, n3)).isTrue();
 
-        reports.fail("n3");
-        assertThat(isAsideAfter(2, SICK, n2)).isTrue();
-        assertThat(isAsideAfter(2, SICK, n2)).isFalse();
+        reports.recordFailure("n3");
+        assertThat(isFencedAfter(2, DEGRADED, n2)).isTrue();
+        assertThat(isFencedAfter(2, DEGRADED, n2)).isFalse();
     }
 
     @Test
-    void staysWhileItMustLead() {
+    void doesNotFenceWhileNodeMustRemainLeader() {
         mustLead = true;
-        assertThat(isAsideAfter(60, SICK, n2, n3)).isFalse();
+        assertThat(isFencedAfter(60, DEGRADED, n2, n3)).isFalse();
         mustLead = false;
-        assertThat(isAsideAfter(1, SICK, n2, n3)).isTrue();
+        assertThat(isFencedAfter(1, DEGRADED, n2, n3)).isTrue();
     }
 
     @Test
-    void staysIfItIsTheOnlyLinkBetweenTheOthers() {
-        assertThat(isAsideAfter(60, SICK, n2.unreachable("n3"), n3.unreachable("n2")))
+    void doesNotFenceIfPeersCannotReachEachOther() {
+        assertThat(isFencedAfter(60, DEGRADED, n2.withUnreachablePeer("n3"), n3.withUnreachablePeer("n2")))
                 .isFalse();
     }
 
     @Test
-    void returnsForALongTimeIfTheOthersCannotElect() {
-        assertThat(isAsideAfter(3, SICK, n2, n3)).isTrue();
-        assertThat(isAsideAfter(1, SICK, n2, SampleReport.of("n3").alarm(Alarm.Kind.NO_LEADER, "")))
+    void unfencesAndBacksOffIfPeersCannotElectLeader() {
+        assertThat(isFencedAfter(3, DEGRADED, n2, n3)).isTrue();
+        assertThat(isFencedAfter(1, DEGRADED, n2, SampleReport.of("n3").alarm(Alarm.Kind.NO_LEADER, "")))
                 .isFalse();
-        assertThat(isAsideAfter(500, SICK, n2, n3)).isFalse();
+        assertThat(isFencedAfter(500, DEGRADED, n2, n3)).isFalse();
     }
 
     @Test
-    void onlyALastingImpairmentOfAnotherVoterBringsItBack() {
-        isAsideAfter(3, SICK, n2, n3);
+    void unfencesOnlyIfPeerImpairmentPersists() {
+        isFencedAfter(3, DEGRADED, n2, n3);
 
-        assertThat(isAsideAfter(2, SICK, n2, n3.impaired())).isTrue();
-        assertThat(isAsideAfter(1, SICK, n2, n3.alarm(Alarm.Kind.IMPAIRED, ""))).isFalse();
+        assertThat(isFencedAfter(2, DEGRADED, n2, n3.markImpaired())).isTrue();
+        assertThat(isFencedAfter(1, DEGRADED, n2, n3.alarm(Alarm.Kind.IMPAIRED, ""))).isFalse();
     }
 
-    private boolean isAsideAfter(int seconds, boolean isSick, SampleReport... answering) {
+    private boolean isFencedAfter(int seconds, boolean isDegraded, SampleReport... responding) {
         for (int i = 0; i < seconds * TickClock.PER_SECOND; i++) {
-            reports.advance(Duration.ofMillis(TickClock.MILLIS));
-            reports.answer(answering);
-            rule.tick(
-                    isSick ? Optional.of(FencingState.Impairment.forwardingPushes("its disk hangs")) : Optional.empty(),
+            reports.advanceClock(Duration.ofMillis(TickClock.MILLIS));
+            reports.recordResponses(responding);
+            policy.tick(
+                    isDegraded ? Optional.of(FencingState.Impairment.withPushForwarding("its disk hangs")) : Optional.empty(),
                     mustLead,
-                    reports.rows(),
+                    reports.peerStatuses(),
                     3);
         }
-        return rule.isAside();
+        return policy.isFenced();
     }
 }

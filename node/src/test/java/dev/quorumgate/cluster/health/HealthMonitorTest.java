@@ -12,13 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthMonitorTest {
     @ParameterizedTest
     @CsvSource({"false, 2, false", "false, 3, true", "true, 29, false", "true, 30, true"})
-    void theApplyThreadMayWaitLongerForTheStore(boolean awaitsStore, int seconds, boolean isStuck) {
+    void applyThreadGetsLongerStallTimeoutWhileAwaitingStore(boolean awaitsStore, int seconds, boolean isStuck) {
         RaftProgress progress = new RaftProgress(
                 Path.of("raft"),
                 new RaftProgress.Stage(9, false),
                 new RaftProgress.Stage(5, true),
                 awaitsStore ? Optional.of(Path.of("live")) : Optional.empty());
 
-        assertThat(HealthMonitor.isStuck(progress, Duration.ofSeconds(seconds))).isEqualTo(isStuck);
+        assertThat(HealthMonitor.isApplyStalled(progress, Duration.ofSeconds(seconds))).isEqualTo(isStuck);
     }
 }

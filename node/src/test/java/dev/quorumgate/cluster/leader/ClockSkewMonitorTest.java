@@ -13,71 +13,71 @@ import org.junit.jupiter.api.Test;
 /** Checks that a skewed clock raises an alarm, and that a slow response does not. */
 class ClockSkewMonitorTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
-    private static final Duration QUICK = Duration.ofMillis(10);
+    private static final Duration SHORT_ROUND_TRIP = Duration.ofMillis(10);
 
-    private final AlarmRegistry board = new AlarmRegistry(Clock.systemUTC(), () -> {});
-    private final ClockSkewMonitor watch = new ClockSkewMonitor("n1", board);
+    private final AlarmRegistry registry = new AlarmRegistry(Clock.systemUTC(), () -> {});
+    private final ClockSkewMonitor monitor = new ClockSkewMonitor("n1", registry);
 
     @Test
-    void raisesAnAlarmWhenAClockIsWrongThreeTimesInARow() {
-        compare("n2", 2000, QUICK, 2);
-        compare("n2", 0, QUICK, 1);
-        compare("n2", 2000, QUICK, 2);
-        assertThat(board.all()).isEmpty();
+    void raisesAlarmAfterThreeConsecutiveSkewedReadings() {
+        reportSkew("n2", 2000, SHORT_ROUND_TRIP, 2);
+        reportSkew("n2", 0, SHORT_ROUND_TRIP, 1);
+        reportSkew("n2", 2000, SHORT_ROUND_TRIP, 2);
+        assertThat(registry.activeAlarms()).isEmpty();
 
-        compare("n2", 2340, QUICK, 1);
+        reportSkew("n2", 2340, SHORT_ROUND_TRIP, 1);
 
-        assertThat(board.all()).singleElement().satisfies(alarm -> {
+        assertThat(registry.activeAlarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.CLOCK_SKEW);
             assertThat(alarm.member()).isEqualTo("n2");
             assertThat(alarm.detail()).startsWith("its clock is 2.3 s ahead of the clock of the leader, n1;");
         });
-        assertThat(watch.isRight("n2")).isFalse();
-        assertThat(watch.isRight("n3")).isTrue();
+        assertThat(monitor.isClockInSync("n2")).isFalse();
+        assertThat(monitor.isClockInSync("n3")).isTrue();
     }
 
     @Test
-    void clearsTheAlarmWhenTheClockIsRightThreeTimesInARow() {
-        compare("n2", -700, QUICK, 3);
-        compare("n2", -100, QUICK, 2);
-        assertThat(board.all())
+    void clearsAlarmAfterThreeConsecutiveAccurateReadings() {
+        reportSkew("n2", -700, SHORT_ROUND_TRIP, 3);
+        reportSkew("n2", -100, SHORT_ROUND_TRIP, 2);
+        assertThat(registry.activeAlarms())
                 .singleElement()
                 .satisfies(alarm ->
                         assertThat(alarm.detail()).startsWith("its clock is 0.7 s behind the clock of the leader, n1"));
 
-        compare("n2", -100, QUICK, 1);
+        reportSkew("n2", -100, SHORT_ROUND_TRIP, 1);
 
-        assertThat(board.all()).isEmpty();
+        assertThat(registry.activeAlarms()).isEmpty();
     }
 
     @Test
-    void allowsForTheRoundTripTime() {
-        compare("n2", 1100, Duration.ofMillis(1400), 5);
-        assertThat(board.all()).isEmpty();
+    void skewToleranceIncludesRoundTripTime() {
+        reportSkew("n2", 1100, Duration.ofMillis(1400), 5);
+        assertThat(registry.activeAlarms()).isEmpty();
 
-        compare("n2", 1300, Duration.ofMillis(1400), 3);
-        assertThat(board.all()).hasSize(1);
+        reportSkew("n2", 1300, Duration.ofMillis(1400), 3);
+        assertThat(registry.activeAlarms()).hasSize(1);
     }
 
     @Test
-    void forgetsSilentAndRemovedMembers() {
-        compare("n2", 2000, QUICK, 3);
-        compare("n3", 2000, QUICK, 3);
+    void clearsAlarmsOfUnreachableOrRemovedMembers() {
+        reportSkew("n2", 2000, SHORT_ROUND_TRIP, 3);
+        reportSkew("n3", 2000, SHORT_ROUND_TRIP, 3);
 
-        watch.keepOnly(Set.of("n3"));
+        monitor.retainMembers(Set.of("n3"));
 
-        assertThat(board.all())
+        assertThat(registry.activeAlarms())
                 .singleElement()
                 .satisfies(alarm -> assertThat(alarm.member()).isEqualTo("n3"));
-        assertThat(watch.isRight("n2")).isTrue();
+        assertThat(monitor.isClockInSync("n2")).isTrue();
     }
 
     /**
      * Reports a member's clock as {@code aheadMillis} ahead of the leader's clock at the midpoint of the round trip.
      */
-    private void compare(String member, long aheadMillis, Duration way, int times) {
+    private void reportSkew(String member, long aheadMillis, Duration roundTrip, int times) {
         for (int i = 0; i < times; i++) {
-            watch.compare(member, NOW, NOW.plus(way.dividedBy(2)).plusMillis(aheadMillis), way);
+            monitor.compareMemberClock(member, NOW, NOW.plus(roundTrip.dividedBy(2)).plusMillis(aheadMillis), roundTrip);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and unreachable voters.
  */
 class DiskSpacePolicyTest {
-    static Stream<Arguments> counts() {
+    static Stream<Arguments> voterCounts() {
         return Stream.of(
                 arguments(1, 0, 0, false),
                 arguments(0, 1, 0, true),
@@ -38,22 +38,22 @@ class DiskSpacePolicyTest {
     }
 
     @ParameterizedTest(name = "{0} with room, {1} full, {2} silent: {3}")
-    @MethodSource("counts")
-    void refusesPushesWithoutAMajorityThatHasSpace(int withRoom, int full, int silent, boolean isRefused) {
+    @MethodSource("voterCounts")
+    void rejectsPushesIfFullDisksLeaveNoQuorum(int withSpace, int full, int unreachable, boolean isRejected) {
         List<DiskSpacePolicy.Voter> voters = new ArrayList<>();
-        for (int i = 0; i < withRoom + full + silent; i++) {
+        for (int i = 0; i < withSpace + full + unreachable; i++) {
             voters.add(new DiskSpacePolicy.Voter(
-                    "n" + i, i >= withRoom && i < withRoom + full, false, i >= withRoom + full, Optional.empty()));
+                    "n" + i, i >= withSpace && i < withSpace + full, false, i >= withSpace + full, Optional.empty()));
         }
 
-        assertThat(DiskSpacePolicy.refusal(voters).isPresent()).isEqualTo(isRefused);
+        assertThat(DiskSpacePolicy.findRejectionReason(voters).isPresent()).isEqualTo(isRejected);
     }
 
     @Test
-    void namesFullDisksAndSilentMembers() {
+    void rejectionListsFullDisksAndUnreachableMembers() {
         NodeReport.Disk disk = new NodeReport.Disk(12L << 20, 1L << 40, 64L << 20);
 
-        Optional<String> refusal = DiskSpacePolicy.refusal(List.of(
+        Optional<String> refusal = DiskSpacePolicy.findRejectionReason(List.of(
                 new DiskSpacePolicy.Voter("n2", true, false, false, Optional.of(disk)),
                 new DiskSpacePolicy.Voter("n1", false, false, false, Optional.of(disk)),
                 new DiskSpacePolicy.Voter("n3", false, false, true, Optional.empty())));
@@ -65,13 +65,13 @@ class DiskSpacePolicyTest {
     }
 
     @Test
-    void refusesPushesWhenASingleVoterIsOutOfMemory() {
+    void rejectsPushesIfAnyVoterIsOutOfMemory() {
         List<DiskSpacePolicy.Voter> voters = List.of(
                 new DiskSpacePolicy.Voter("n1", false, false, false, Optional.empty()),
                 new DiskSpacePolicy.Voter("n2", false, true, false, Optional.empty()),
                 new DiskSpacePolicy.Voter("n3", false, false, false, Optional.empty()));
 
-        assertThat(DiskSpacePolicy.refusal(voters))
+        assertThat(DiskSpacePolicy.findRejectionReason(voters))
                 .contains(
                         "the memory of n2 is nearly full; delete groups or series, or give all members more memory (the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS). Scrapes and"
                                 + " deletions still work");

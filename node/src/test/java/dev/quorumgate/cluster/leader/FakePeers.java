@@ -23,7 +23,7 @@ final class FakePeers implements ClusterPeers {
     final List<Request> pending = new ArrayList<>();
     final List<String> transfers = new ArrayList<>();
     ClusterConfiguration members = SampleReport.MEMBERS;
-    boolean leads = true;
+    boolean isLeader = true;
     long term = 7;
     boolean isDrained;
     int recordedFormat = LogFormat.READ_BY_ALL;
@@ -32,12 +32,12 @@ final class FakePeers implements ClusterPeers {
     int formatRecordings;
 
     @Override
-    public LocalState local() {
+    public LocalState localState() {
         return new LocalState(
                 NodeId.of("n1"),
                 members,
-                Optional.of(NodeId.of(leads ? "n1" : "n2")),
-                leads ? term : 0,
+                Optional.of(NodeId.of(isLeader ? "n1" : "n2")),
+                isLeader ? term : 0,
                 isDrained,
                 false,
                 recordedFormat,
@@ -47,7 +47,7 @@ final class FakePeers implements ClusterPeers {
     }
 
     @Override
-    public void recordFormat() {
+    public void recordLogFormat() {
         formatRecordings++;
     }
 
@@ -58,15 +58,15 @@ final class FakePeers implements ClusterPeers {
     }
 
     @Override
-    public CompletableFuture<NodeReport> ask(Member member, boolean pushesRefused, long term, Duration timeout) {
+    public CompletableFuture<NodeReport> requestReport(Member member, boolean pushesRefused, long term, Duration timeout) {
         Request request = new Request(member.name(), pushesRefused, term, new CompletableFuture<>());
         pending.add(request);
         return request.response();
     }
 
-    List<Request> takePending() {
-        List<Request> taken = List.copyOf(pending);
+    List<Request> drainPendingRequests() {
+        List<Request> requests = List.copyOf(pending);
         pending.clear();
-        return taken;
+        return requests;
     }
 }

@@ -36,168 +36,168 @@ class LeaderControlLoopTest {
 
     private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
     private final FakePeers peers = new FakePeers();
-    private final AlarmRegistry board = new AlarmRegistry(clock, () -> {});
+    private final AlarmRegistry registry = new AlarmRegistry(clock, () -> {});
     private final PushAdmission admission = new PushAdmission(
             TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), false), () -> {});
-    private final SampleReport n2 = report("n2");
-    private final SampleReport n3 = report("n3");
-    private final SampleReport n4 = report("n4");
+    private final SampleReport n2 = sampleReport("n2");
+    private final SampleReport n3 = sampleReport("n3");
+    private final SampleReport n4 = sampleReport("n4");
     private long nanos;
     private final MemberReports reports = new MemberReports(() -> nanos);
-    private final LeaderControlLoop round = new LeaderControlLoop(peers, board, admission, () -> nanos, Runnable::run);
-    private final ReportPoller poller = new ReportPoller(peers, reports, round, clock, Runnable::run);
+    private final LeaderControlLoop controlLoop = new LeaderControlLoop(peers, registry, admission, () -> nanos, Runnable::run);
+    private final ReportPoller poller = new ReportPoller(peers, reports, controlLoop, clock, Runnable::run);
 
     @Test
-    void usesNoReportFromBeforeItsTenure() {
-        peers.leads = false;
-        rounds(1, n2, n3, n4);
-        assertThat(admission.knowsEntryLimits()).isFalse();
+    void ignoresReportsFromBeforeBecomingLeader() {
+        peers.isLeader = false;
+        runRounds(1, n2, n3, n4);
+        assertThat(admission.hasEntryLimits()).isFalse();
 
-        peers.leads = true;
+        peers.isLeader = true;
         poll();
-        assertThat(admission.knowsEntryLimits()).isFalse();
+        assertThat(admission.hasEntryLimits()).isFalse();
         assertThat(peers.formatRecordings).isZero();
 
-        respond(peers.takePending(), n2, n3.logFormatMax(8), n4);
+        respond(peers.drainPendingRequests(), n2, n3.logFormatMax(8), n4);
         assertThat(admission.commonFormat()).isEqualTo(8);
         assertThat(peers.formatRecordings).isPositive();
     }
 
     @Test
-    void usesNoReportThatItRequestedInAnEarlierTerm() {
-        rounds(1, n2, n3, n4);
+    void ignoresReportsRequestedInEarlierTerm() {
+        runRounds(1, n2, n3, n4);
         poll();
-        List<FakePeers.Request> earlier = peers.takePending();
+        List<FakePeers.Request> staleRequests = peers.drainPendingRequests();
 
         peers.term += 2;
         poll();
-        respond(earlier, n2, n3, n4);
+        respond(staleRequests, n2, n3, n4);
 
-        assertThat(admission.knowsEntryLimits()).isFalse();
+        assertThat(admission.hasEntryLimits()).isFalse();
     }
 
     @Test
-    void aFailedRequestFromBeforeItsTenureDoesNotEndTheWaitForANonVoter() {
-        peers.leads = false;
+    void keepsWaitingForNonVoterAfterPreElectionRequestFails() {
+        peers.isLeader = false;
         poll();
-        List<FakePeers.Request> earlier = peers.takePending();
+        List<FakePeers.Request> staleRequests = peers.drainPendingRequests();
 
         nanos++;
-        peers.leads = true;
-        respond(earlier);
+        peers.isLeader = true;
+        respond(staleRequests);
 
         assertThat(peers.pending).as("a new tenure polls at once").hasSize(3);
-        respond(peers.takePending().subList(0, 2), n2, n3);
-        assertThat(admission.knowsEntryLimits()).isFalse();
+        respond(peers.drainPendingRequests().subList(0, 2), n2, n3);
+        assertThat(admission.hasEntryLimits()).isFalse();
     }
 
     @Test
-    void waitsThreeSecondsForAVoterThatHasNotResponded() {
-        rounds(4, n2, n4);
-        assertThat(admission.knowsEntryLimits()).isFalse();
+    void waitsThreeSecondsForUnresponsiveVoter() {
+        runRounds(4, n2, n4);
+        assertThat(admission.hasEntryLimits()).isFalse();
 
-        rounds(1, n2, n4);
-        assertThat(admission.knowsEntryLimits()).isTrue();
+        runRounds(1, n2, n4);
+        assertThat(admission.hasEntryLimits()).isTrue();
         assertThat(admission.commonFormat()).isZero();
     }
 
     @Test
-    void aSilentVoterHoldsEveryFormatBack() {
-        rounds(1, n2, n3, n4);
-        rounds(3, n2, n4);
+    void unreachableVoterBlocksLogFormatUpgrade() {
+        runRounds(1, n2, n3, n4);
+        runRounds(3, n2, n4);
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
 
-        rounds(1, n2, n4);
+        runRounds(1, n2, n4);
         assertThat(admission.commonFormat()).isZero();
     }
 
     @Test
-    void aStartingVoterHoldsTheFormatBackExceptInANewCluster() {
-        rounds(1, n2, n3.role(RaftStatus.Role.NONE), n4);
+    void startingVoterBlocksLogFormatUpgradeExceptInNewCluster() {
+        runRounds(1, n2, n3.role(RaftStatus.Role.NONE), n4);
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
 
         peers.recordedFormat = 8;
-        rounds(1, n2, n3, n4);
+        runRounds(1, n2, n3, n4);
         assertThat(admission.commonFormat()).isZero();
     }
 
     @Test
-    void aNonVoterHoldsTheFormatBackUnlessItHasNeverResponded() {
+    void nonVoterLimitsLogFormatOnlyAfterFirstResponse() {
         poll();
-        List<FakePeers.Request> requests = peers.takePending();
+        List<FakePeers.Request> requests = peers.drainPendingRequests();
         respond(requests.subList(0, 2), n2, n3);
-        assertThat(admission.knowsEntryLimits()).isFalse();
+        assertThat(admission.hasEntryLimits()).isFalse();
 
         respond(requests.subList(2, 3));
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
 
-        rounds(1, n2, n3, n4.logFormatMax(8));
-        rounds(60, n2, n3);
+        runRounds(1, n2, n3, n4.logFormatMax(8));
+        runRounds(60, n2, n3);
         assertThat(admission.commonFormat()).isEqualTo(8);
     }
 
     @Test
-    void theHeapAndEntrySizeOfASilentMemberStillCount() {
-        rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100), n4);
-        rounds(60, n2, n4);
+    void keepsHeapAndEntrySizeLimitsOfUnreachableMember() {
+        runRounds(1, n2, n3.heapBytes(SMALL_HEAP).entryBytesMax(100), n4);
+        runRounds(60, n2, n4);
 
-        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
-        assertThat(admission.refusesEntryBecause(100)).isEmpty();
-        assertThat(admission.refusesEntryBecause(101).orElseThrow()).contains("node n3 can store 100");
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(SMALL_HEAP));
+        assertThat(admission.entryRejectionReason(100)).isEmpty();
+        assertThat(admission.entryRejectionReason(101).orElseThrow()).contains("node n3 can store 100");
     }
 
     @Test
-    void aRemovedMemberLimitsNothing() {
-        rounds(1, n2, n3.heap(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).impaired(), n4);
+    void dropsLimitsOfRemovedMember() {
+        runRounds(1, n2, n3.heapBytes(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).markImpaired(), n4);
 
-        peers.members = peers.members.without(SampleReport.member("n3"));
+        peers.members = peers.members.withoutMember(SampleReport.member("n3"));
         poll();
 
         assertThat(reports.lastProblem(NodeId.of("n3"))).isEmpty();
-        assertThat(admission.refusesEntryBecause(ENTRY_BYTES)).isEmpty();
-        assertThat(admission.tableQuota()).isEqualTo(quotaIn(HEAP));
+        assertThat(admission.entryRejectionReason(ENTRY_BYTES)).isEmpty();
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(HEAP));
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
     }
 
     @Test
-    void neitherANonVoterNorAnUnreportedSizeLimitsEntries() {
-        rounds(1, n2, n3.entryBytesMax(0), n4.entryBytesMax(100));
+    void entrySizeLimitIgnoresNonVotersAndUnreportedSizes() {
+        runRounds(1, n2, n3.entryBytesMax(0), n4.entryBytesMax(100));
 
-        assertThat(admission.refusesEntryBecause(ENTRY_BYTES)).isEmpty();
+        assertThat(admission.entryRejectionReason(ENTRY_BYTES)).isEmpty();
     }
 
     @Test
-    void theTablesKeepTheInheritedQuotaUntilAllHeapsAreKnown() {
-        peers.quota = quotaIn(SMALL_HEAP);
-        rounds(1, n2, n3);
+    void keepsPreviousTableQuotaUntilAllHeapSizesAreKnown() {
+        peers.quota = quotaForHeap(SMALL_HEAP);
+        runRounds(1, n2, n3);
         peers.quota = new TableQuota(1, 1, 1); // brief memory pressure
-        rounds(10, n2, n3);
-        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
+        runRounds(10, n2, n3);
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(SMALL_HEAP));
 
-        rounds(2, n2, n3, n4);
-        assertThat(admission.tableQuota()).isEqualTo(quotaIn(HEAP));
+        runRounds(2, n2, n3, n4);
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(HEAP));
     }
 
     /** A new leader appends entries before its control loop first runs. */
     @Test
-    void aFollowerTracksTheQuotaForItsFirstEntriesAsLeader() {
-        peers.leads = false;
-        peers.quota = quotaIn(HEAP);
-        rounds(2, n2, n3);
-        peers.quota = quotaIn(SMALL_HEAP);
-        rounds(1, n2, n3);
+    void followerTracksReplicatedTableQuota() {
+        peers.isLeader = false;
+        peers.quota = quotaForHeap(HEAP);
+        runRounds(2, n2, n3);
+        peers.quota = quotaForHeap(SMALL_HEAP);
+        runRounds(1, n2, n3);
 
-        assertThat(admission.tableQuota()).isEqualTo(quotaIn(SMALL_HEAP));
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(SMALL_HEAP));
     }
 
     @Test
-    void sendsAChangedRefusalToTheVotersAtOnce() {
-        rounds(1, n2, n3, n4);
+    void notifiesVotersImmediatelyWhenPushesAreRejected() {
+        runRounds(1, n2, n3, n4);
         assertThat(peers.pending).isEmpty();
 
-        rounds(1, n2.alarm(Alarm.Kind.NOSPACE, ""), n3.alarm(Alarm.Kind.NOSPACE, ""), n4);
+        runRounds(1, n2.alarm(Alarm.Kind.NOSPACE, ""), n3.alarm(Alarm.Kind.NOSPACE, ""), n4);
 
-        assertThat(admission.refusesPushesBecause().orElseThrow()).contains("n2", "n3");
+        assertThat(admission.pushRejectionReason().orElseThrow()).contains("n2", "n3");
         assertThat(peers.pending)
                 .filteredOn(FakePeers.Request::pushesRefused)
                 .extracting(FakePeers.Request::member, FakePeers.Request::term)
@@ -205,90 +205,90 @@ class LeaderControlLoopTest {
     }
 
     @Test
-    void refusesPushesForItsOwnAlarmOnlyWhileItLeads() {
-        board.raise(Alarm.Kind.NOMEMORY, "n1", "");
+    void localAlarmRejectsPushesOnlyOnLeader() {
+        registry.raise(Alarm.Kind.NOMEMORY, "n1", "");
         poll();
-        assertThat(admission.refusesPushesBecause().orElseThrow()).startsWith("the memory of n1");
+        assertThat(admission.pushRejectionReason().orElseThrow()).startsWith("the memory of n1");
 
-        peers.leads = false;
+        peers.isLeader = false;
         poll();
-        assertThat(admission.refusesPushesBecause()).isEmpty();
+        assertThat(admission.pushRejectionReason()).isEmpty();
     }
 
     @Test
-    void onlyRequestsOfTheLeaderToVotersCarryATerm() {
+    void onlyLeaderRequestsToVotersIncludeTerm() {
         poll();
-        assertThat(peers.takePending()).extracting(FakePeers.Request::term).containsExactly(7L, 7L, 0L);
+        assertThat(peers.drainPendingRequests()).extracting(FakePeers.Request::term).containsExactly(7L, 7L, 0L);
 
-        peers.leads = false;
+        peers.isLeader = false;
         poll();
-        assertThat(peers.takePending()).extracting(FakePeers.Request::term).containsExactly(0L, 0L, 0L);
+        assertThat(peers.drainPendingRequests()).extracting(FakePeers.Request::term).containsExactly(0L, 0L, 0L);
     }
 
     @Test
-    void comparesTheClocksOfVotersOncePerResponseWhileItLeads() {
+    void leaderChecksVoterClocksOncePerResponse() {
         Instant ahead = Instant.ofEpochSecond(5);
-        rounds(2, n2.clock(ahead), n3, n4.clock(ahead));
-        assertThat(board.all()).isEmpty();
-        rounds(1, n2, n3, n4);
-        assertThat(board.all())
+        runRounds(2, n2.clock(ahead), n3, n4.clock(ahead));
+        assertThat(registry.activeAlarms()).isEmpty();
+        runRounds(1, n2, n3, n4);
+        assertThat(registry.activeAlarms())
                 .extracting(Alarm::kind, Alarm::member)
                 .containsExactly(tuple(Alarm.Kind.CLOCK_SKEW, "n2"));
 
-        peers.leads = false;
-        rounds(5, n2, n3, n4);
-        assertThat(board.all()).isEmpty();
+        peers.isLeader = false;
+        runRounds(5, n2, n3, n4);
+        assertThat(registry.activeAlarms()).isEmpty();
     }
 
     @Test
-    void theLeaderRaisesTheClockAlarmWhileClusterTimeIsAhead() {
+    void leaderRaisesClockSkewAlarmWhileClusterTimeIsAhead() {
         peers.timeAhead = Duration.ofSeconds(2);
-        rounds(1);
-        assertThat(board.all()).isEmpty();
+        runRounds(1);
+        assertThat(registry.activeAlarms()).isEmpty();
 
         peers.timeAhead = Duration.ofDays(30);
-        rounds(1);
-        assertThat(board.all())
+        runRounds(1);
+        assertThat(registry.activeAlarms())
                 .extracting(Alarm::kind, Alarm::member)
                 .containsExactly(tuple(Alarm.Kind.CLOCK_SKEW, "n1"));
 
-        peers.leads = false;
-        rounds(1);
-        assertThat(board.all()).isEmpty();
+        peers.isLeader = false;
+        runRounds(1);
+        assertThat(registry.activeAlarms()).isEmpty();
     }
 
     @Test
-    void aDrainedLeaderHandsOverToAHealthyVoterAndBacksOff() {
+    void drainedLeaderRetriesTransferToHealthyVoterWithBackoff() {
         peers.isDrained = true;
-        rounds(3, n2.impaired(), report("n3").drained(), n4);
+        runRounds(3, n2.markImpaired(), sampleReport("n3").markDrained(), n4);
         assertThat(peers.transfers).isEmpty();
 
-        rounds(7, n2, n3, n4);
+        runRounds(7, n2, n3, n4);
         assertThat(peers.transfers).as("after 0, 2 and 6 s").containsExactly("n3", "n3", "n3");
     }
 
     @Test
-    void handsOverToAVoterThatReachesMoreMembers() {
-        rounds(21, n2.leaderless("n3"), n4);
+    void transfersLeadershipToBetterConnectedVoter() {
+        runRounds(21, n2.withLeaderlessPeer("n3"), n4);
         assertThat(peers.transfers).isEmpty();
 
-        rounds(1, n2, n4);
+        runRounds(1, n2, n4);
         assertThat(peers.transfers).containsExactly("n2");
     }
 
     @Test
-    void keepsLeadingIfTheLeaderlessMemberReachesItToo() {
+    void keepsLeadershipIfLeaderlessMemberCanReachLeader() {
         for (int i = 0; i < 30; i++) {
-            reports.askedWithoutLeader(NodeId.of("n3"));
-            rounds(1, report("n2").leaderless("n3"), n4);
+            reports.recordLeaderlessPoll(NodeId.of("n3"));
+            runRounds(1, sampleReport("n2").withLeaderlessPeer("n3"), n4);
         }
         assertThat(peers.transfers).isEmpty();
     }
 
-    private void rounds(int count, SampleReport... responding) {
+    private void runRounds(int count, SampleReport... responding) {
         for (int i = 0; i < count; i++) {
             poll();
-            respond(peers.takePending(), responding);
+            respond(peers.drainPendingRequests(), responding);
         }
     }
 
@@ -310,14 +310,14 @@ class LeaderControlLoopTest {
         }
     }
 
-    private static SampleReport report(String name) {
+    private static SampleReport sampleReport(String name) {
         return SampleReport.of(name)
                 .logFormatMax(FORMAT)
                 .entryBytesMax(ENTRY_BYTES)
-                .heap(HEAP);
+                .heapBytes(HEAP);
     }
 
-    private static TableQuota quotaIn(long heapBytes) {
-        return new HeapBudgets(heapBytes).tables(TABLE_BYTES, false);
+    private static TableQuota quotaForHeap(long heapBytes) {
+        return new HeapBudgets(heapBytes).tableQuota(TABLE_BYTES, false);
     }
 }

@@ -21,54 +21,54 @@ class ClusterViewTest {
     private static final ClusterConfiguration OLDER =
             new ClusterConfiguration(1, List.of(SampleReport.member("n1"), SampleReport.member("n2")), List.of());
 
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> polledMembers = new ArrayList<>();
 
     @Test
-    void asksTheMembersOfANewerConfiguration() {
-        ClusterView view = gathered(Map.of(
+    void pollsMembersOfNewerConfiguration() {
+        ClusterView view = gatherReports(Map.of(
                 "n1", SampleReport.of("n1").configuration(OLDER),
                 "n2", SampleReport.of("n2").role(RaftStatus.Role.LEADER),
                 "n3", SampleReport.of("n3")));
 
-        assertThat(asked).containsExactlyInAnyOrder("n1", "n2", "n3", "n4");
+        assertThat(polledMembers).containsExactlyInAnyOrder("n1", "n2", "n3", "n4");
         assertThat(view.configuration()).isEqualTo(SampleReport.MEMBERS);
         assertThat(view.reports()).hasSize(3);
-        assertThat(view.leader()).map(NodeReport::self).contains(SampleReport.member("n2"));
-        assertThat(view.safety()).isEqualTo(new QuorumSafety(3, 2, 3, 0, 1));
+        assertThat(view.leaderReport()).map(NodeReport::self).contains(SampleReport.member("n2"));
+        assertThat(view.quorumSafety()).isEqualTo(new QuorumSafety(3, 2, 3, 0, 1));
     }
 
     @Test
-    void explainsWhyAMemberIsSilent() {
-        ClusterView view = gathered(Map.of("n1", SampleReport.of("n1").configuration(OLDER)));
+    void reportsWhyMemberIsUnreachable() {
+        ClusterView view = gatherReports(Map.of("n1", SampleReport.of("n1").configuration(OLDER)));
 
-        assertThat(view.silent()).containsExactly(Map.entry(NodeId.of("n2"), "no response from n2"));
-        assertThat(view.safety().describe()).isEqualTo("2 voters, 1 healthy: no majority, nothing can be stored");
-        assertThat(view.pushesRefusedBecause(false)).contains("no majority confirms a leader");
+        assertThat(view.unreachable()).containsExactly(Map.entry(NodeId.of("n2"), "no response from n2"));
+        assertThat(view.quorumSafety().describe()).isEqualTo("2 voters, 1 healthy: no majority, nothing can be stored");
+        assertThat(view.pushRejectionReason(false)).contains("no majority confirms a leader");
     }
 
     @Test
-    void votersWithFullDisksAreNotTakenForLost() {
-        ClusterView view = gathered(Map.of(
+    void votersWithFullDisksCountTowardQuorum() {
+        ClusterView view = gatherReports(Map.of(
                 "n1", SampleReport.of("n1").configuration(OLDER),
                 "n2", SampleReport.of("n2").configuration(OLDER).alarm(Alarm.Kind.NOSPACE, "full")));
 
-        assertThat(view.safety().hasMajority()).isTrue();
-        assertThat(view.safety().describe())
+        assertThat(view.quorumSafety().hasQuorum()).isTrue();
+        assertThat(view.quorumSafety().describe())
                 .isEqualTo("2 voters, 1 healthy: too few members have disk space for pushes");
     }
 
     @Test
-    void listsWaitingNodesAfterTheMembers() {
-        ClusterView view = gathered(Map.of(
+    void listsJoiningNodesAfterMembers() {
+        ClusterView view = gatherReports(Map.of(
                 "n1", SampleReport.of("n1").configuration(OLDER),
                 "n2",
                         SampleReport.of("n2")
                                 .configuration(OLDER)
                                 .role(RaftStatus.Role.LEADER)
-                                .follower("n1", 9, Duration.ofMillis(7))
-                                .waiting(SampleReport.member("n6"))));
+                                .withFollower("n1", 9, Duration.ofMillis(7))
+                                .withJoiningNode(SampleReport.member("n6"))));
 
-        List<StatusReply.Row> rows = view.rows(SampleReport.of("n5").build());
+        List<StatusReply.Row> rows = view.buildStatusRows(SampleReport.of("n5").build());
 
         assertThat(rows)
                 .extracting(row -> row.getReport().getMember().getName())
@@ -82,20 +82,20 @@ class ClusterViewTest {
     }
 
     /** Collects the members' status reports from a node whose own configuration is outdated. */
-    private ClusterView gathered(Map<String, SampleReport> responses) {
+    private ClusterView gatherReports(Map<String, SampleReport> responses) {
         ClusterAdmin admin = (ClusterAdmin) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterAdmin.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "configuration" -> OLDER;
-                    case "reportOf" -> report((Member) arguments[0], responses);
+                    case "reportOf" -> requestReport((Member) arguments[0], responses);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        return ClusterView.gather(admin, 0, Duration.ofSeconds(1)).join();
+        return ClusterView.collect(admin, 0, Duration.ofSeconds(1)).join();
     }
 
-    private CompletableFuture<NodeReport> report(Member member, Map<String, SampleReport> responses) {
-        asked.add(member.name());
+    private CompletableFuture<NodeReport> requestReport(Member member, Map<String, SampleReport> responses) {
+        polledMembers.add(member.name());
         SampleReport response = responses.get(member.name());
         return response == null
                 ? CompletableFuture.failedFuture(new MemberUnreachableException(

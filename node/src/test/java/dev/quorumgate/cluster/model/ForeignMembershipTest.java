@@ -11,45 +11,45 @@ import org.junit.jupiter.api.Test;
  * misconfiguration does not stop a healthy node.
  */
 class ForeignMembershipTest {
-    private boolean isAlone = true;
+    private boolean isSingleNode = true;
     private long seconds;
     private final ForeignMembership foreignMembership = new ForeignMembership(
-            new Member(NodeId.of("n1"), "h1:9191", "h1:9192"), () -> isAlone, () -> TimeUnit.SECONDS.toNanos(seconds));
+            new Member(NodeId.of("n1"), "h1:9191", "h1:9192"), () -> isSingleNode, () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
-    void refusesPushesWhileAnotherClusterCallsThisNodeByName() {
-        foreignMembership.record("c2", "n1");
+    void rejectsPushesWhileAnotherClusterPollsNodeAsMember() {
+        foreignMembership.recordRequest("c2", "n1");
 
-        assertThat(foreignMembership.refusal())
+        assertThat(foreignMembership.rejectionReason())
                 .hasValueSatisfying(reason -> assertThat(reason)
                         .startsWith("cluster c2 has this node, n1, as a member")
                         .contains("quorumgate member replace n1 n1=h1:9191:9192. "));
         seconds += 4;
-        foreignMembership.record("c2", "n1~0a0b0c0d");
+        foreignMembership.recordRequest("c2", "n1~0a0b0c0d");
         seconds += 4;
-        assertThat(foreignMembership.refusal()).isPresent();
+        assertThat(foreignMembership.rejectionReason()).isPresent();
         seconds += 1;
-        assertThat(foreignMembership.refusal()).isEmpty();
+        assertThat(foreignMembership.rejectionReason()).isEmpty();
     }
 
     @Test
-    void ignoresRequestsForOtherMembersOrWithoutACluster() {
-        foreignMembership.record("c2", "n2");
-        foreignMembership.record("c2", "n10");
-        foreignMembership.record("c2", "");
-        foreignMembership.record("", "n1");
+    void ignoresRequestsForOtherMembersOrWithoutClusterId() {
+        foreignMembership.recordRequest("c2", "n2");
+        foreignMembership.recordRequest("c2", "n10");
+        foreignMembership.recordRequest("c2", "");
+        foreignMembership.recordRequest("", "n1");
 
-        assertThat(foreignMembership.refusal()).isEmpty();
+        assertThat(foreignMembership.rejectionReason()).isEmpty();
     }
 
     @Test
-    void ignoresThemInAClusterOfSeveralMembers() {
-        foreignMembership.record("c2", "n1");
-        isAlone = false;
+    void multiNodeClusterIgnoresRequestsFromOtherClusters() {
+        foreignMembership.recordRequest("c2", "n1");
+        isSingleNode = false;
 
-        assertThat(foreignMembership.refusal()).isEmpty();
-        foreignMembership.record("c2", "n1");
-        isAlone = true;
-        assertThat(foreignMembership.refusal()).isEmpty();
+        assertThat(foreignMembership.rejectionReason()).isEmpty();
+        foreignMembership.recordRequest("c2", "n1");
+        isSingleNode = true;
+        assertThat(foreignMembership.rejectionReason()).isEmpty();
     }
 }

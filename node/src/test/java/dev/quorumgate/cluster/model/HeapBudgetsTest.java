@@ -24,7 +24,7 @@ class HeapBudgetsTest {
      */
     private static final long GROUP_BYTES = 1100;
 
-    static List<String> rowsOfTheSizingTable() throws IOException {
+    static List<String> sizingTableRows() throws IOException {
         try (Stream<String> lines = Files.lines(Path.of("../docs/performance.md"))) {
             return lines.dropWhile(line -> !line.startsWith("| Memory limit "))
                     .skip(2)
@@ -34,38 +34,38 @@ class HeapBudgetsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("rowsOfTheSizingTable")
-    void allSharesFitBesideThePlannedGroups(String row) {
+    @MethodSource("sizingTableRows")
+    void budgetsAndDocumentedGroupCountFitInHeap(String row) {
         List<String> cells = Stream.of(row.split("\\|", -1)).map(String::strip).toList();
-        HeapBudgets plan = new HeapBudgets(bytes(cells.get(2)));
+        HeapBudgets budgets = new HeapBudgets(parseBytes(cells.get(2)));
         long groups = Long.parseLong(cells.get(3).replace(",", ""));
 
-        long shares = Stream.of(HeapBudgets.Part.values())
-                .filter(part -> !part.borrows())
-                .mapToLong(plan::bytesOf)
+        long budgetedBytes = Stream.of(HeapBudgets.Component.values())
+                .filter(part -> !part.isReclaimable())
+                .mapToLong(budgets::budgetOf)
                 .sum();
 
-        assertThat(HeapBudgets.BASE_BYTES + shares + groups * GROUP_BYTES).isLessThanOrEqualTo(plan.heapBytes());
-        assertThat(plan.parsedAloneBytes() / (ParserMemory.WORST_BYTES_PER_BYTE + 1))
-                .isGreaterThanOrEqualTo(bytes(cells.get(5)));
-        assertThat(plan.bodyBytesMax()).isGreaterThanOrEqualTo(bytes(cells.get(6)));
+        assertThat(HeapBudgets.BASE_BYTES + budgetedBytes + groups * GROUP_BYTES).isLessThanOrEqualTo(budgets.heapBytes());
+        assertThat(budgets.exclusiveParseBytesMax() / (ParserMemory.WORST_BYTES_PER_BYTE + 1))
+                .isGreaterThanOrEqualTo(parseBytes(cells.get(5)));
+        assertThat(budgets.bodyBytesMax()).isGreaterThanOrEqualTo(parseBytes(cells.get(6)));
     }
 
     @Test
-    void tablesShrinkInATightHeapButDoNotVanish() {
-        HeapBudgets plan = new HeapBudgets(64 << 20);
+    void tableQuotasShrinkToQuarterUnderMemoryPressure() {
+        HeapBudgets budgets = new HeapBudgets(64 << 20);
 
-        assertThat(plan.tables(16 << 20, false)).isEqualTo(new TableQuota(4 << 20, 5 << 20, 16_384));
-        assertThat(plan.tables(16 << 20, true)).isEqualTo(new TableQuota(1 << 20, 5 << 18, 4096));
+        assertThat(budgets.tableQuota(16 << 20, false)).isEqualTo(new TableQuota(4 << 20, 5 << 20, 16_384));
+        assertThat(budgets.tableQuota(16 << 20, true)).isEqualTo(new TableQuota(1 << 20, 5 << 18, 4096));
     }
 
     @Test
-    void anOperatorMayGiveSendersAQuarterOfTheHeap() {
-        assertThat(new HeapBudgets(512 << 20).tables(100 << 20, false).senderBytes())
+    void senderQuotaCanBeRaisedToQuarterOfHeap() {
+        assertThat(new HeapBudgets(512 << 20).tableQuota(100 << 20, false).senderBytes())
                 .isEqualTo(128 << 20);
     }
 
-    private static long bytes(String size) {
+    private static long parseBytes(String size) {
         return (long) (Double.parseDouble(size.split(" ", 2)[0]) * (size.endsWith("GiB") ? 1 << 30 : 1 << 20));
     }
 }

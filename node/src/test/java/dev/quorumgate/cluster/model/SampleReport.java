@@ -19,7 +19,7 @@ public final class SampleReport {
 
     private SampleReport(String name) {
         message = dev.quorumgate.proto.admin.NodeReport.newBuilder()
-                .setMember(member(name).toMessage())
+                .setMember(member(name).toProto())
                 .setVersion("0.1.0")
                 .setRole(Role.FOLLOWER)
                 .setLeader("n2")
@@ -46,24 +46,24 @@ public final class SampleReport {
         return new Member(NodeId.of(name), name + ".host:9191", name + ".host:9192");
     }
 
-    public SampleReport configuration(ClusterConfiguration other) {
-        message.setConfigurationIndex(other.index()).clearVoters().clearNonVoters();
-        other.voters().forEach(voter -> message.addVoters(voter.toMessage()));
-        other.nonVoters().forEach(member -> message.addNonVoters(member.toMessage()));
+    public SampleReport configuration(ClusterConfiguration configuration) {
+        message.setConfigurationIndex(configuration.index()).clearVoters().clearNonVoters();
+        configuration.voters().forEach(voter -> message.addVoters(voter.toProto()));
+        configuration.nonVoters().forEach(member -> message.addNonVoters(member.toProto()));
         return this;
     }
 
-    public SampleReport role(RaftStatus.Role other) {
-        message.setRole(other == RaftStatus.Role.NONE ? Role.SILENT : Role.valueOf(other.name()));
+    public SampleReport role(RaftStatus.Role role) {
+        message.setRole(role == RaftStatus.Role.NONE ? Role.SILENT : Role.valueOf(role.name()));
         return this;
     }
 
     public SampleReport alarm(Alarm.Kind kind, String detail) {
-        message.addAlarms(new Alarm(kind, message.getMember().getName(), Instant.EPOCH, detail).toMessage());
+        message.addAlarms(new Alarm(kind, message.getMember().getName(), Instant.EPOCH, detail).toProto());
         return this;
     }
 
-    public SampleReport impaired() {
+    public SampleReport markImpaired() {
         message.setImpairedBecause("its disk hangs");
         return this;
     }
@@ -73,28 +73,28 @@ public final class SampleReport {
         return this;
     }
 
-    public SampleReport unreachable(String member) {
+    public SampleReport withUnreachablePeer(String member) {
         message.addUnreachable(member);
         return this;
     }
 
-    public SampleReport drained() {
+    public SampleReport markDrained() {
         message.setDrained(true).setUnreadyBecause("an operator has drained this node");
         return this;
     }
 
-    public SampleReport refusesPushesBecause(String reason) {
+    public SampleReport withPushRejection(String reason) {
         message.setPushesRefusedBecause(reason);
         return this;
     }
 
-    public SampleReport follower(String other, long lagEntries, Duration silence) {
-        message.addFollowersBuilder().setPeerId(other).setLagEntries(lagEntries).setSilenceMillis(silence.toMillis());
+    public SampleReport withFollower(String peerId, long lagEntries, Duration sinceLastContact) {
+        message.addFollowersBuilder().setPeerId(peerId).setLagEntries(lagEntries).setSilenceMillis(sinceLastContact.toMillis());
         return this;
     }
 
-    public SampleReport waiting(Member other) {
-        message.addWaiting(other.toMessage());
+    public SampleReport withJoiningNode(Member node) {
+        message.addWaiting(node.toProto());
         return this;
     }
 
@@ -108,7 +108,7 @@ public final class SampleReport {
         return this;
     }
 
-    public SampleReport heap(long bytes) {
+    public SampleReport heapBytes(long bytes) {
         message.setHeapBytes(bytes);
         return this;
     }
@@ -118,7 +118,7 @@ public final class SampleReport {
         return this;
     }
 
-    public SampleReport leaderless(String member) {
+    public SampleReport withLeaderlessPeer(String member) {
         message.addLeaderless(member);
         return this;
     }

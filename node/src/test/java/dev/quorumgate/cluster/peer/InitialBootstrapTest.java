@@ -53,67 +53,67 @@ class InitialBootstrapTest {
     @TempDir
     Path temp;
 
-    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private InitialMembers members;
-    private String olderVersion = "";
+    private String legacyMemberName = "";
 
     /** A node that only sends and serves bootstrap handshakes. */
     private final class Node implements AutoCloseable {
-        final List<String> waiting = new CopyOnWriteArrayList<>();
+        final List<String> waitMessages = new CopyOnWriteArrayList<>();
         final DataDirectory directory;
         final RpcServer server;
-        final InitialBootstrap firstStart;
+        final InitialBootstrap bootstrap;
         final BootstrapHandshake handshake;
 
         Node(String name, InitialMembers initialMembers) throws IOException {
-            this(name, initialMembers, initialMembers.named(name).orElseThrow().adminPort());
+            this(name, initialMembers, initialMembers.findByName(name).orElseThrow().adminPort());
         }
 
         Node(String name, InitialMembers initialMembers, int port) throws IOException {
             directory = DataDirectory.open(temp.resolve(name));
             DataDirectory.Identity identity = directory
-                    .identity()
-                    .orElse(DataDirectory.Identity.fresh(
+                    .readIdentity()
+                    .orElse(DataDirectory.Identity.forBootstrap(
                             name,
-                            BootstrapIds.ofList(initialMembers.canonical()),
+                            BootstrapIds.deriveHandshakeId(initialMembers.toCanonicalString()),
                             "folder-" + System.nanoTime(),
-                            initialMembers.canonical()));
-            directory.mark(identity);
+                            initialMembers.toCanonicalString()));
+            directory.writeIdentity(identity);
             handshake = new BootstrapHandshake(new NodeIdentity(directory, identity), false);
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             PeerEndpoint endpoint = new PeerEndpoint(
                     identity::clusterId,
                     handshake,
-                    new NotTakingPart(),
+                    new StubPeerRequests(),
                     (index, withRefusedPushes, timeout) ->
                             CompletableFuture.failedFuture(new IOException("not asked here")),
                     new PeerNotifications() {
                         @Override
-                        public void exits(NodeId member, String reason) {}
+                        public void onMemberExiting(NodeId member, String reason) {}
 
                         @Override
-                        public void pushesRefused(boolean refused, long term) {}
+                        public void onPushAdmissionDecision(boolean refused, long term) {}
 
                         @Override
-                        public void compared(boolean holdsTheSame, long index) {}
+                        public void onVerificationResult(boolean hasSameState, long index) {}
 
                         @Override
-                        public void leaderless(NodeId id) {}
+                        public void onLeaderlessMember(NodeId id) {}
 
                         @Override
-                        public void askedByAnotherCluster(String clusterId, String peerId) {}
+                        public void onForeignClusterRequest(String clusterId, String peerId) {}
                     });
             server = RpcServer.start(
                     address,
                     Optional.empty(),
                     1 << 20,
-                    List.of(name.equals(olderVersion) ? asBefore(endpoint).bindService() : endpoint.bindService()));
+                    List.of(name.equals(legacyMemberName) ? withLegacyHandshake(endpoint).bindService() : endpoint.bindService()));
             RpcChannels channels = new RpcChannels(Optional.empty());
             PeerClient client = new PeerClient(identity::clusterId, channels);
-            open.push(endpoint);
-            open.push(channels);
-            open.push(this);
-            firstStart = new InitialBootstrap(initialMembers, handshake, client);
+            resources.push(endpoint);
+            resources.push(channels);
+            resources.push(this);
+            bootstrap = new InitialBootstrap(initialMembers, handshake, client);
         }
 
         /**
@@ -124,7 +124,7 @@ class InitialBootstrapTest {
             return CompletableFuture.runAsync(
                     () -> {
                         try {
-                            firstStart.await(waiting::add);
+                            bootstrap.awaitCompletion(waitMessages::add);
                         } catch (IOException | InterruptedException e) {
                             throw new IllegalStateException(e.getMessage(), e);
                         }
@@ -136,8 +136,8 @@ class InitialBootstrapTest {
             return handshake.identity().clusterId();
         }
 
-        boolean isFounded() {
-            return handshake.identity().founded();
+        boolean isBootstrapped() {
+            return handshake.identity().hasParticipated();
         }
 
         @Override
@@ -153,47 +153,47 @@ class InitialBootstrapTest {
     }
 
     private void chooseAddresses(String... names) {
-        List<Member> all = new ArrayList<>();
+        List<Member> memberList = new ArrayList<>();
         for (String name : names) {
-            all.add(new Member(name, "127.0.0.1", 1 + all.size(), FreePorts.take()));
+            memberList.add(new Member(name, "127.0.0.1", 1 + memberList.size(), FreePorts.allocate()));
         }
-        members = new InitialMembers(all);
+        members = new InitialMembers(memberList);
     }
 
     @AfterEach
     void closeAll() throws Exception {
-        while (!open.isEmpty()) {
-            open.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
     @Test
-    void formsTheClusterOnceAllThreeHaveMet() throws Exception {
+    void bootstrapWaitsForAllThreeMembers() throws Exception {
         Node first = new Node("n1", members);
         Node second = new Node("n2", members);
         CompletableFuture<Void> started = CompletableFuture.allOf(first.start(), second.start());
-        await().until(() -> first.waiting.stream()
-                .anyMatch(text -> text.startsWith("bootstrap is waiting for n3 to respond at 127.0.0.1:")));
+        await().until(() -> first.waitMessages.stream()
+                .anyMatch(message -> message.startsWith("bootstrap is waiting for n3 to respond at 127.0.0.1:")));
         assertThat(started).isNotDone();
 
         new Node("n3", members).start().join();
 
         started.join();
-        assertThat(first.isFounded()).isTrue();
-        assertThat(second.isFounded()).isTrue();
+        assertThat(first.isBootstrapped()).isTrue();
+        assertThat(second.isBootstrapped()).isTrue();
     }
 
     /** The cluster ID is derived from the data directory IDs of all members. */
     @Test
-    void formsAClusterOfFiveOnlyWhenAllArePresent() throws Exception {
+    void bootstrapWaitsForAllFiveMembers() throws Exception {
         chooseAddresses("n1", "n2", "n3", "n4", "n5");
         List<Node> nodes = new ArrayList<>();
         for (String name : List.of("n1", "n2", "n3", "n4")) {
             nodes.add(new Node(name, members));
         }
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
-        await().until(() -> nodes.get(0).waiting.stream()
-                .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:")));
+        await().until(() -> nodes.get(0).waitMessages.stream()
+                .anyMatch(message -> message.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:")));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         nodes.add(new Node("n5", members));
@@ -204,21 +204,21 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void givesEachNewClusterOfTheSameMembersItsOwnId() throws Exception {
-        List<Node> first = founded();
-        first.forEach(this::lose);
-        List<Node> second = founded();
+    void recreatedClusterWithSameMembersGetsNewId() throws Exception {
+        List<Node> first = bootstrapCluster();
+        first.forEach(this::loseDataDirectory);
+        List<Node> second = bootstrapCluster();
 
         assertThat(first.stream().map(Node::clusterId).distinct()).hasSize(1);
         assertThat(second.stream().map(Node::clusterId).distinct()).hasSize(1);
         assertThat(second.get(0).clusterId())
                 .isNotEqualTo(first.get(0).clusterId())
-                .isNotEqualTo(BootstrapIds.ofList(members.canonical()));
+                .isNotEqualTo(BootstrapIds.deriveHandshakeId(members.toCanonicalString()));
     }
 
     /** Simulates a node that crashed after responding to its peers' handshakes, but before completing its own. */
     @Test
-    void joinsTheOthersWhenTheyHaveStartedMeanwhile() throws Exception {
+    void lateMemberGetsSameClusterIdAsPeers() throws Exception {
         Node late = new Node("n3", members);
         Node first = new Node("n1", members);
         Node second = new Node("n2", members);
@@ -230,28 +230,28 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void formsAClusterWithAMemberOfAnOlderVersion() throws Exception {
-        olderVersion = "n2";
+    void bootstrapsWithMemberOfOlderVersion() throws Exception {
+        legacyMemberName = "n2";
 
-        List<Node> nodes = founded();
+        List<Node> nodes = bootstrapCluster();
 
-        assertThat(nodes.get(0).clusterId()).isEqualTo(BootstrapIds.ofList(members.canonical()));
-        assertThat(nodes.get(2).clusterId()).isEqualTo(BootstrapIds.ofList(members.canonical()));
+        assertThat(nodes.get(0).clusterId()).isEqualTo(BootstrapIds.deriveHandshakeId(members.toCanonicalString()));
+        assertThat(nodes.get(2).clusterId()).isEqualTo(BootstrapIds.deriveHandshakeId(members.toCanonicalString()));
     }
 
     @Test
-    void refusesADataDirectoryOfAnEarlierClusterOfTheSameMembers() throws Exception {
-        List<Node> earlier = founded();
-        earlier.forEach(this::lose);
-        List<Node> others = founded();
-        others.get(1).handshake.confirmed();
-        lose(others.get(0));
-        others.get(2).close();
-        bringBack(earlier.get(0));
+    void rejectsDataDirectoryOfEarlierClusterWithSameMembers() throws Exception {
+        List<Node> earlier = bootstrapCluster();
+        earlier.forEach(this::loseDataDirectory);
+        List<Node> current = bootstrapCluster();
+        current.get(1).handshake.recordQuorumConfirmation();
+        loseDataDirectory(current.get(0));
+        current.get(2).close();
+        restoreDataDirectory(earlier.get(0));
 
         Node old = new Node("n1", members);
 
-        assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
+        assertThatThrownBy(() -> old.bootstrap.verifyDirectoryWithPeers(name -> true))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("'n2' at ")
                 .hasMessageContaining(" knows member 'n1' by a different data directory (")
@@ -264,19 +264,19 @@ class InitialBootstrapTest {
      * cluster ID differs.
      */
     @Test
-    void startsNextToAMemberWithAnOlderDataDirectory() throws Exception {
-        List<Node> earlier = founded();
-        earlier.forEach(this::lose);
-        List<Node> right = founded();
-        lose(right.get(0));
-        right.get(1).close();
-        right.get(2).close();
-        bringBack(earlier.get(0));
+    void startsEvenIfPeerHasDataDirectoryOfEarlierCluster() throws Exception {
+        List<Node> earlier = bootstrapCluster();
+        earlier.forEach(this::loseDataDirectory);
+        List<Node> current = bootstrapCluster();
+        loseDataDirectory(current.get(0));
+        current.get(1).close();
+        current.get(2).close();
+        restoreDataDirectory(earlier.get(0));
         new Node("n1", members);
 
         Node second = new Node("n2", members);
 
-        second.firstStart.requireKnown(name -> true);
+        second.bootstrap.verifyDirectoryWithPeers(name -> true);
     }
 
     /**
@@ -284,40 +284,40 @@ class InitialBootstrapTest {
      * them.
      */
     @Test
-    void refusesAnyContradictionWhenTheIdIsTheSame() throws Exception {
-        String id = BootstrapIds.ofList(members.canonical());
+    void rejectsDataDirectoryMismatchIfClusterIdsAreEqual() throws Exception {
+        String id = BootstrapIds.deriveHandshakeId(members.toCanonicalString());
         try (DataDirectory old = DataDirectory.open(temp.resolve("n1"));
                 DataDirectory other = DataDirectory.open(temp.resolve("n2"))) {
-            old.mark(new DataDirectory.Identity("n1", id, "old", members.canonical(), true));
-            other.mark(new DataDirectory.Identity("n2", id, "folder-2", members.canonical(), true));
-            other.rememberMember("n1", "new");
+            old.writeIdentity(new DataDirectory.Identity("n1", id, "old", members.toCanonicalString(), true));
+            other.writeIdentity(new DataDirectory.Identity("n2", id, "folder-2", members.toCanonicalString(), true));
+            other.recordMemberDirectoryId("n1", "new");
         }
         new Node("n2", members);
 
         Node old = new Node("n1", members);
 
-        assertThatThrownBy(() -> old.firstStart.requireKnown(name -> true))
+        assertThatThrownBy(() -> old.bootstrap.verifyDirectoryWithPeers(name -> true))
                 .hasMessageContaining("knows member 'n1' by a different data directory (new) than this one (old)");
     }
 
     @Test
     void restartsWithoutWaitingForAbsentMembers() throws Exception {
-        List<Node> nodes = founded();
+        List<Node> nodes = bootstrapCluster();
         nodes.get(0).close();
         nodes.get(1).close();
         nodes.get(2).close();
 
-        new Node("n1", members).firstStart.requireKnown(name -> true);
+        new Node("n1", members).bootstrap.verifyDirectoryWithPeers(name -> true);
     }
 
     /** An unreachable member may be left over from an earlier restore of the same backup file. */
     @Test
-    void formsARestoredClusterOnlyWhenAllArePresent() throws Exception {
+    void restoredClusterWaitsForAllMembers() throws Exception {
         chooseAddresses("n1", "n2", "n3", "n4", "n5");
-        for (Member member : members.all()) {
+        for (Member member : members.members()) {
             try (DataDirectory restored = DataDirectory.open(temp.resolve(member.name()))) {
-                restored.mark(DataDirectory.Identity.restored(
-                        member.name(), "restored", "directory of " + member.name(), members.canonical()));
+                restored.writeIdentity(DataDirectory.Identity.forRestore(
+                        member.name(), "restored", "directory of " + member.name(), members.toCanonicalString()));
             }
         }
         List<Node> nodes = new ArrayList<>();
@@ -326,8 +326,8 @@ class InitialBootstrapTest {
         }
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
         await().untilAsserted(() -> assertThat(nodes)
-                .allSatisfy(node -> assertThat(node.waiting)
-                        .anyMatch(text -> text.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
+                .allSatisfy(node -> assertThat(node.waitMessages)
+                        .anyMatch(message -> message.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         new Node("n5", members).start().join();
@@ -336,8 +336,8 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void refusesAMemberThatLostItsData() throws Exception {
-        lose(founded().get(2));
+    void rejectsWipedMember() throws Exception {
+        loseDataDirectory(bootstrapCluster().get(2));
 
         Node wiped = new Node("n3", members);
 
@@ -352,12 +352,12 @@ class InitialBootstrapTest {
      * directories.
      */
     @Test
-    void refusesAMemberThatLostItsDataAfterTheOthersWereReplaced() throws Exception {
+    void rejectsWipedMemberAfterPeersWereReplaced() throws Exception {
         for (String name : List.of("n1", "n2")) {
             try (DataDirectory replaced = DataDirectory.open(temp.resolve(name))) {
-                replaced.mark(DataDirectory.Identity.joining(name, "later", NodeId.of(name + "~0123abcd"), "there")
-                        .in("the cluster's own")
-                        .founding());
+                replaced.writeIdentity(DataDirectory.Identity.forJoin(name, "later", NodeId.of(name + "~0123abcd"), "there")
+                        .withClusterId("the cluster's own")
+                        .asActiveMember());
             }
             new Node(name, members);
         }
@@ -370,19 +370,19 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void aMemberThatLostItsDataWaitsForSilentMembersThatMightKnowIt() throws Exception {
-        List<Node> founders = founded();
-        lose(founders.get(2));
-        founders.get(0).close();
-        founders.get(1).close();
+    void wipedMemberWaitsForUnreachablePeerAndIsThenRejected() throws Exception {
+        List<Node> nodes = bootstrapCluster();
+        loseDataDirectory(nodes.get(2));
+        nodes.get(0).close();
+        nodes.get(1).close();
         Files.delete(temp.resolve("n2/members")); // n2 loses its record of n3
         new Node("n2", members);
 
         Node wiped = new Node("n3", members);
         CompletableFuture<Void> started = wiped.start();
 
-        await().until(() -> wiped.waiting.stream()
-                .anyMatch(text -> text.startsWith("bootstrap is waiting for n1 to respond at 127.0.0.1:")));
+        await().until(() -> wiped.waitMessages.stream()
+                .anyMatch(message -> message.startsWith("bootstrap is waiting for n1 to respond at 127.0.0.1:")));
         assertThat(started).isNotDone();
         new Node("n1", members);
         assertThatThrownBy(started::join)
@@ -390,25 +390,25 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void recognizesAMemberThatLostItsDataByItsGreeting() throws Exception {
-        List<Node> founders = founded();
-        lose(founders.get(2));
+    void handshakeDetectsWipedPeer() throws Exception {
+        List<Node> nodes = bootstrapCluster();
+        loseDataDirectory(nodes.get(2));
         Node wiped = new Node("n3", members);
-        Node first = founders.get(0);
+        Node first = nodes.get(0);
 
-        List<String> trouble = new CopyOnWriteArrayList<>();
-        Thread greeting = new Thread(() -> {
+        List<String> problems = new CopyOnWriteArrayList<>();
+        Thread handshakeThread = new Thread(() -> {
             try {
-                first.firstStart.greetTheRest(name -> true, trouble::add);
+                first.bootstrap.completeHandshakes(name -> true, problems::add);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         });
-        greeting.start();
-        await().untilAsserted(() -> assertThat(trouble)
-                .anySatisfy(text -> assertThat(text).startsWith("member 'n3' has a different data directory")));
-        greeting.interrupt();
-        greeting.join();
+        handshakeThread.start();
+        await().untilAsserted(() -> assertThat(problems)
+                .anySatisfy(message -> assertThat(message).startsWith("member 'n3' has a different data directory")));
+        handshakeThread.interrupt();
+        handshakeThread.join();
 
         assertThatThrownBy(() -> wiped.start().join()).hasMessageContaining("with a different data directory");
     }
@@ -416,20 +416,20 @@ class InitialBootstrapTest {
     @Test
     void detectsDifferentMemberLists() throws Exception {
         new Node("n1", members);
-        InitialMembers shorter = new InitialMembers(members.all().subList(0, 2));
+        InitialMembers shorter = new InitialMembers(members.members().subList(0, 2));
 
         Node second = new Node("n2", shorter);
 
         assertThatThrownBy(() -> second.start().join())
-                .hasMessageContaining("member lists differ: this node has '" + shorter.canonical() + "', 'n1' at")
-                .hasMessageContaining("has '" + members.canonical() + "'");
+                .hasMessageContaining("member lists differ: this node has '" + shorter.toCanonicalString() + "', 'n1' at")
+                .hasMessageContaining("has '" + members.toCanonicalString() + "'");
     }
 
     @Test
-    void detectsThatTheSameMembersFormARestoredCluster() throws Exception {
+    void restoredNodeRejectsOtherClusterWithSameMembers() throws Exception {
         new Node("n1", members);
         try (DataDirectory restored = DataDirectory.open(temp.resolve("n2"))) {
-            restored.mark(DataDirectory.Identity.restored("n2", "another", "folder-2", members.canonical()));
+            restored.writeIdentity(DataDirectory.Identity.forRestore("n2", "another", "folder-2", members.toCanonicalString()));
         }
 
         Node second = new Node("n2", members);
@@ -440,8 +440,8 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void detectsAnotherMemberAtAnAddress() throws Exception {
-        new Node("n1", members, members.named("n2").orElseThrow().adminPort());
+    void detectsWrongMemberAtConfiguredAddress() throws Exception {
+        new Node("n1", members, members.findByName("n2").orElseThrow().adminPort());
 
         Node third = new Node("n3", members);
 
@@ -451,19 +451,19 @@ class InitialBootstrapTest {
     }
 
     @Test
-    void detectsAnotherNodeWithItsName() throws Exception {
-        new Node("n1", members, members.named("n2").orElseThrow().adminPort());
+    void detectsDuplicateNodeName() throws Exception {
+        new Node("n1", members, members.findByName("n2").orElseThrow().adminPort());
         Files.move(temp.resolve("n1"), temp.resolve("other machine"));
 
-        Node namesake = new Node("n1", members);
+        Node duplicate = new Node("n1", members);
 
-        assertThatThrownBy(() -> namesake.start().join())
+        assertThatThrownBy(() -> duplicate.start().join())
                 .hasMessageContaining("is also named 'n1'; each member needs its own --cluster.node-id");
     }
 
-    private List<Node> founded() throws IOException {
+    private List<Node> bootstrapCluster() throws IOException {
         List<Node> nodes = new ArrayList<>();
-        for (Member member : members.all()) {
+        for (Member member : members.members()) {
             nodes.add(new Node(member.name(), members));
         }
         CompletableFuture.allOf(nodes.stream().map(Node::start).toArray(CompletableFuture<?>[]::new))
@@ -471,26 +471,26 @@ class InitialBootstrapTest {
         return nodes;
     }
 
-    private void lose(Node node) {
+    private void loseDataDirectory(Node node) {
         try {
             node.close();
             Files.createDirectories(temp.resolve("lost"));
-            Files.move(node.directory.path(), lost(node));
+            Files.move(node.directory.path(), lostDirectoryPath(node));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void bringBack(Node node) throws IOException {
-        Files.move(lost(node), node.directory.path());
+    private void restoreDataDirectory(Node node) throws IOException {
+        Files.move(lostDirectoryPath(node), node.directory.path());
     }
 
-    private Path lost(Node node) {
+    private Path lostDirectoryPath(Node node) {
         return temp.resolve("lost").resolve(node.handshake.identity().incarnation());
     }
 
     /** Wraps an endpoint so that its handshake responses omit the cluster ID and stage, as early versions did. */
-    private static PeerServiceGrpc.PeerServiceImplBase asBefore(PeerEndpoint endpoint) {
+    private static PeerServiceGrpc.PeerServiceImplBase withLegacyHandshake(PeerEndpoint endpoint) {
         return new PeerServiceGrpc.PeerServiceImplBase() {
             @Override
             public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
@@ -516,24 +516,24 @@ class InitialBootstrapTest {
     }
 
     /** A stub for the peer requests other than the handshake, which these tests never send. */
-    private static final class NotTakingPart implements PeerRequests {
+    private static final class StubPeerRequests implements PeerRequests {
         @Override
         public NodeId id() {
             throw new AssertionError("not asked for");
         }
 
         @Override
-        public CompletableFuture<Long> mark() {
+        public CompletableFuture<Long> appendBarrier() {
             return new CompletableFuture<>();
         }
 
         @Override
-        public Optional<Iterator<GroupDigest>> digests(long index) {
+        public Optional<Iterator<GroupDigest>> groupDigests(long index) {
             return Optional.empty();
         }
 
         @Override
-        public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin) {
+        public CompletableFuture<ProposeResult> propose(Proposal proposal, Duration forwardTimeout) {
             throw new AssertionError("not asked for");
         }
 
@@ -553,7 +553,7 @@ class InitialBootstrapTest {
         }
 
         @Override
-        public void notifyRemoved(NodeId removed, long configurationIndex, String by) {
+        public void notifyRemoved(NodeId removed, long configurationIndex, String removedBy) {
             throw new AssertionError("not asked for");
         }
 

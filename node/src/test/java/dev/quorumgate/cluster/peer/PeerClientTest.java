@@ -24,24 +24,24 @@ class PeerClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void aNodeLearnsTheResultEvenAfterTheCallerHasItsAnswer() throws Exception {
-        CompletableFuture<StreamObserver<dev.quorumgate.proto.admin.NodeReport>> asked = new CompletableFuture<>();
+    void verificationResultRpcSurvivesCallerCancellation() throws Exception {
+        CompletableFuture<StreamObserver<dev.quorumgate.proto.admin.NodeReport>> receivedCall = new CompletableFuture<>();
         PeerServiceGrpc.PeerServiceImplBase node = new PeerServiceGrpc.PeerServiceImplBase() {
             @Override
             public void report(ReportRequest request, StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer) {
-                asked.complete(observer);
+                receivedCall.complete(observer);
             }
         };
-        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RpcServer server = RpcServer.start(any, Optional.empty(), 1 << 20, List.of(node.bindService()));
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (RpcServer server = RpcServer.start(address, Optional.empty(), 1 << 20, List.of(node.bindService()));
                 RpcChannels channels = new RpcChannels(Optional.empty())) {
             PeerClient client = new PeerClient(() -> "a cluster", channels);
-            Member told = new Member("n2", "127.0.0.1", 1, server.port());
+            Member peer = new Member("n2", "127.0.0.1", 1, server.port());
             Context.CancellableContext call = Context.current().withCancellation();
 
-            CompletableFuture<NodeReport> response = call.call(() -> client.sendComparison(told, true, 7, TIMEOUT));
+            CompletableFuture<NodeReport> response = call.call(() -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
             StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer =
-                    asked.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    receivedCall.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             call.cancel(null);
             observer.onError(Status.NOT_FOUND.asRuntimeException());
 

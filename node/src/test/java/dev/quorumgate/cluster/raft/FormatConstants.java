@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class FormatConstants {
     private static final Path SOURCES = Path.of("src/main/java");
 
-    private static final List<String> PLACES = List.of(
+    private static final List<String> SCANNED_PATHS = List.of(
             "state",
             "metrics/sum",
             "metrics/model",
@@ -43,21 +43,21 @@ final class FormatConstants {
             "storage/rocks/StoreKeys.java");
 
     /** Classes and constants that may change without a new log format. */
-    private static final List<String> FREE = List.of(
+    private static final List<String> EXEMPT = List.of(
             // The range of formats that this version supports.
             "LogFormat.NEWEST",
             "LogFormat.READ_BY_ALL",
             // Human-readable messages and their length limits.
-            "ExportExecutor.FORGOTTEN",
+            "ExportExecutor.EVICTED_SENDER_MESSAGE",
             "Hint.Repeated",
             "HistogramSum.SHOWN_BOUNDS_MAX",
             "HistogramSum.START_AGAIN",
             "Increments.SHOWN_MAX",
             "Label.FORMAT_LENGTH_MAX",
-            "LegacyDuplicateSearch.TOO_MUCH",
+            "LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE",
             "NotAddableException",
             "Outcome",
-            "Permissions.SHOWN_MAX",
+            "Permissions.DISPLAYED_KEY_LENGTH_MAX",
             "RefusalMessageBuilder",
             "TypeConflictMessage",
             // Used only before a command is appended to the log, or by reads.
@@ -66,10 +66,10 @@ final class FormatConstants {
             "ReservedNameRewriter",
             "PushCommands",
             "PushSizeCheck",
-            "RecentPushers.SUSPICIOUS",
+            "RecentPushers.SCORE_THRESHOLD",
             "RetainedSizeEstimator",
             "ReservedFamilies.TYPES",
-            "RunHistory.Warned.SHOWN_NANOS",
+            "RunHistory.RecordedWarning.STALE_AFTER_NANOS",
             "SelectorParser",
             "SeriesChangeBuilder",
             // Enums whose names are not stored.
@@ -87,9 +87,9 @@ final class FormatConstants {
 
     static SortedMap<String, String> read() throws IOException, ReflectiveOperationException {
         FormatConstants constants = new FormatConstants();
-        for (String place : PLACES) {
+        for (String path : SCANNED_PATHS) {
             try (Stream<Path> files =
-                    Files.walk(SOURCES.resolve("dev/quorumgate").resolve(place))) {
+                    Files.walk(SOURCES.resolve("dev/quorumgate").resolve(path))) {
                 for (Path file : files.filter(
                                 each -> each.getFileName().toString().matches("\\w+\\.java"))
                         .toList()) {
@@ -123,36 +123,36 @@ final class FormatConstants {
                     && !field.isSynthetic()
                     && !field.getName().equals("serialVersionUID")) {
                 field.setAccessible(true);
-                add(name + "." + field.getName(), Objects.requireNonNull(field.get(owner)), field.isEnumConstant());
+                addConstant(name + "." + field.getName(), Objects.requireNonNull(field.get(owner)), field.isEnumConstant());
             }
         }
     }
 
-    private void add(String name, Object value, boolean isEnumConstant) throws IllegalAccessException {
-        if (FREE.stream().anyMatch(free -> isWithin(name, free))) {
+    private void addConstant(String name, Object value, boolean isEnumConstant) throws IllegalAccessException {
+        if (EXEMPT.stream().anyMatch(exempt -> isWithin(name, exempt))) {
             return;
         }
         if (value instanceof Warning.Kind kind) {
             // A group stores its warnings in this order. Their messages are not stored.
-            put(name, "position " + List.of(Warning.Kind.values()).indexOf(kind));
+            putUnique(name, "position " + List.of(Warning.Kind.values()).indexOf(kind));
         } else if (isEnumConstant && value instanceof Enum<?> constant) {
-            put(name, constant.name());
+            putUnique(name, constant.name());
             addFields(name, constant.getDeclaringClass(), value);
         } else if (value instanceof WorkAllowance || value instanceof FamilyMetadata) {
             addFields(name, value.getClass(), value);
         } else {
-            text(value).ifPresent(text -> put(name, text));
+            formatValue(value).ifPresent(formatted -> putUnique(name, formatted));
         }
     }
 
-    private void put(String name, String text) {
-        assertThat(values.put(name, text)).as("another constant named %s", name).isNull();
+    private void putUnique(String name, String formatted) {
+        assertThat(values.put(name, formatted)).as("another constant named %s", name).isNull();
     }
 
     /**
      * Formats a constant's value, or returns empty for unsupported types such as comparators and empty state tables.
      */
-    private static Optional<String> text(Object value) {
+    private static Optional<String> formatValue(Object value) {
         if (value instanceof Double number) {
             return Optional.of(Double.toHexString(number)); // the decimal digits differ between JDKs
         } else if (value instanceof Number
@@ -169,15 +169,15 @@ final class FormatConstants {
         } else if (value instanceof com.google.re2j.Pattern pattern) {
             return Optional.of("re2 /" + pattern.pattern() + "/" + pattern.flags());
         } else if (value instanceof Optional<?> optional) {
-            return text(optional.stream().toList());
+            return formatValue(optional.stream().toList());
         } else if (value instanceof Map<?, ?> map) {
-            return text(map.entrySet().stream()
+            return formatValue(map.entrySet().stream()
                     .map(each -> List.of(each.getKey(), each.getValue()))
                     .collect(Collectors.toSet()));
-        } else if (value instanceof Collection<?> all) {
-            Stream<String> texts = all.stream().flatMap(each -> text(each).stream());
+        } else if (value instanceof Collection<?> collection) {
+            Stream<String> elements = collection.stream().flatMap(each -> formatValue(each).stream());
             return Optional.of(
-                    (all instanceof Set<?> ? texts.sorted() : texts).collect(Collectors.joining(", ", "[", "]")));
+                    (collection instanceof Set<?> ? elements.sorted() : elements).collect(Collectors.joining(", ", "[", "]")));
         }
         return Optional.empty();
     }

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
-import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +34,7 @@ class GuaranteesTest {
 
     @Test
     @SuppressWarnings("try") // the log hangs for the duration of the block
-    void aPushIsAcknowledgedOnlyWhenAQuorumHasItOnDisk() throws Exception {
+    void acknowledgesPushOnlyAfterQuorumHasPersisted() throws Exception {
         Member leader = cluster.leader();
         List<Member> followers = cluster.followers();
         CompletableFuture<Outcome> push;
@@ -50,18 +50,18 @@ class GuaranteesTest {
                             .progress()
                             .orElseThrow()
                             .written()
-                            .hasWork());
+                            .hasPendingEntries());
             await().during(Duration.ofSeconds(1)).until(() -> !push.isDone());
         }
-        assertThat(resultOf(push)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(awaitResult(push)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void aReadOfAnyMemberShowsEveryAcknowledgedPush() throws Exception {
-        for (Member writer : cluster.founders().all()) {
-            for (Member reader : cluster.founders().all()) {
-                assertThat(resultOf(cluster.pushTo(writer))).isEqualTo(Outcome.ACCEPTED);
-                assertThat(cluster.readOf(reader)).isEqualTo(cluster.pushes());
+    void readOnAnyMemberIncludesAllAcknowledgedPushes() throws Exception {
+        for (Member writer : cluster.initialMembers().members()) {
+            for (Member reader : cluster.initialMembers().members()) {
+                assertThat(awaitResult(cluster.pushTo(writer))).isEqualTo(Outcome.ACCEPTED);
+                assertThat(cluster.readGroupCount(reader)).isEqualTo(cluster.pushCount());
             }
         }
     }
@@ -71,20 +71,20 @@ class GuaranteesTest {
      * check, Ratis would serve the second read.
      */
     @Test
-    void aLeaderWithoutAQuorumServesNoRead() throws Exception {
+    void leaderWithoutQuorumServesNoRead() throws Exception {
         Member leader = cluster.leader();
         List<Member> followers = cluster.followers();
         cluster.stop(followers.get(0));
-        assertThat(cluster.readOf(leader)).isEqualTo(cluster.pushes());
+        assertThat(cluster.readGroupCount(leader)).isEqualTo(cluster.pushCount());
 
         cluster.stop(followers.get(1));
 
-        CompletableFuture<StateView> read = cluster.node(leader).linearizable();
+        CompletableFuture<StateView> read = cluster.node(leader).readLinearizable();
         await().during(Duration.ofSeconds(1)).until(() -> !read.isDone() || read.isCompletedExceptionally());
     }
 
     @Test
-    void aFailoverKeepsAPushThatOnlyOneSurvivorHas() throws Exception {
+    void failoverKeepsPushStoredOnSingleSurvivor() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
         cluster.push();
@@ -92,9 +92,9 @@ class GuaranteesTest {
         cluster.stop(cluster.leader());
         cluster.start(lagging);
 
-        assertThat(resultOf(cluster.pushTo(lagging)))
+        assertThat(awaitResult(cluster.pushTo(lagging)))
                 .as("a push during the election")
                 .isEqualTo(Outcome.ACCEPTED);
-        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+        assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
     }
 }

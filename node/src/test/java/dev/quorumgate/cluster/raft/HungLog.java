@@ -20,7 +20,7 @@ public final class HungLog implements AutoCloseable {
         CodeInjectionForTesting.put(HOOK, (server, remote, arguments) -> reached.complete(true) && released.join());
         try {
             cluster.start(member);
-            LocalCluster.resultOf(reached);
+            LocalCluster.awaitResult(reached);
         } finally {
             CodeInjectionForTesting.remove(HOOK);
         }

@@ -15,18 +15,18 @@ import java.util.TreeMap;
 public final class LiveFiles {
     private LiveFiles() {}
 
-    record State(long size, FileTime changed) {}
+    record FileInfo(long size, FileTime modifiedTime) {}
 
     /**
      * Returns the size and modification time of each file below the directory, skipping files that are deleted during
      * the scan.
      */
-    public static Map<Path, State> under(Path directory) throws IOException {
-        Map<Path, State> files = new TreeMap<>();
+    public static Map<Path, FileInfo> list(Path directory) throws IOException {
+        Map<Path, FileInfo> files = new TreeMap<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                files.put(file, new State(attributes.size(), attributes.lastModifiedTime()));
+                files.put(file, new FileInfo(attributes.size(), attributes.lastModifiedTime()));
                 return FileVisitResult.CONTINUE;
             }
 

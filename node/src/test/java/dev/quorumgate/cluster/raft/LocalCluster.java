@@ -45,17 +45,17 @@ public final class LocalCluster implements AutoCloseable {
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path directory;
-    private final InitialMembers founders;
+    private final InitialMembers initialMembers;
     private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
     private final Map<NodeId, List<String>> faults = new ConcurrentHashMap<>();
     private volatile boolean dropsRemovalNotices;
-    private int newcomers;
-    private int pushes;
+    private int joiningNodeCount;
+    private int pushCount;
 
     /** Creates the members n1, n2 and so on, without starting them. */
     public LocalCluster(Path directory, int size) {
         this.directory = directory;
-        this.founders = new InitialMembers(IntStream.rangeClosed(1, size)
+        this.initialMembers = new InitialMembers(IntStream.rangeClosed(1, size)
                 .mapToObj(i -> TestSettings.member("n" + i))
                 .toList());
     }
@@ -66,7 +66,7 @@ public final class LocalCluster implements AutoCloseable {
         try {
             cluster.startAll();
             cluster.push();
-            for (Member member : cluster.founders.all()) {
+            for (Member member : cluster.initialMembers.members()) {
                 cluster.awaitAllPushes(member);
             }
             return cluster;
@@ -76,37 +76,37 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    public InitialMembers founders() {
-        return founders;
+    public InitialMembers initialMembers() {
+        return initialMembers;
     }
 
-    public Path storage(Member member) {
+    public Path dataDirectory(Member member) {
         return directory.resolve(member.id().toString());
     }
 
     public void startAll() throws IOException {
-        for (Member member : founders.all()) {
+        for (Member member : initialMembers.members()) {
             start(member);
         }
     }
 
     /** Starts or restarts a member with its own data directory. */
     public RaftNode start(Member member) throws IOException {
-        TestSettings settings = new TestSettings(member, storage(member));
+        TestSettings settings = new TestSettings(member, dataDirectory(member));
         return start(
-                founders.all().contains(member)
-                        ? settings.founders(founders)
-                        : settings.joins(RaftSettings.JoinState.MEMBER));
+                initialMembers.members().contains(member)
+                        ? settings.initialMembers(initialMembers)
+                        : settings.joinState(RaftSettings.JoinState.MEMBER));
     }
 
     public RaftNode start(TestSettings builder) throws IOException {
         RaftSettings settings = builder.electionTimeout(ELECTION_TIMEOUT).build();
         RaftNode node = new RaftNode(
                 settings,
-                new Link(),
+                new NoticeDroppingLink(),
                 Clock.systemUTC(),
                 (fault, detail) -> faultsOf(settings.self()).add(fault + " " + detail),
-                new AnyWrite(),
+                new AllowAllAdmission(),
                 unloaded -> {},
                 () -> "starting");
         nodes.put(node.id().toString(), node);
@@ -123,29 +123,29 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts an empty node that waits to be added. */
-    public Member newcomer(String name) throws Exception {
-        Member member = TestSettings.member("%s~%08d".formatted(name, ++newcomers));
-        start(new TestSettings(member, storage(member)).joins(RaftSettings.JoinState.JOINING));
-        assertThat(announce(member, Optional.empty()).hasWaiting()).isTrue();
-        assertThat(node(leader()).waiting()).extracting(JoiningNode::node).contains(member);
+    public Member startJoiningNode(String name) throws Exception {
+        Member member = TestSettings.member("%s~%08d".formatted(name, ++joiningNodeCount));
+        start(new TestSettings(member, dataDirectory(member)).joinState(RaftSettings.JoinState.JOINING));
+        assertThat(requestJoin(member, Optional.empty()).hasWaiting()).isTrue();
+        assertThat(node(leader()).joiningNodes()).extracting(JoiningNode::node).contains(member);
         return member;
     }
 
     /** Sends a node's join request to the leader. */
-    public JoinReply announce(Member member, Optional<NodeId> formerly) throws Exception {
-        return resultOf(node(leader())
+    public JoinReply requestJoin(Member member, Optional<NodeId> previousId) throws Exception {
+        return awaitResult(node(leader())
                 .join(JoinRequest.newBuilder()
                         .setClusterId(ID.toString())
-                        .setNode(member.toMessage())
-                        .setFormerly(formerly.map(NodeId::toString).orElse(""))
+                        .setNode(member.toProto())
+                        .setFormerly(previousId.map(NodeId::toString).orElse(""))
                         .setLogFormatMax(LogFormat.NEWEST)
                         .setReady(true)
                         .build()));
     }
 
     /** Changes the membership, and returns the log index of the change. */
-    public long change(ClusterConfiguration to) throws Exception {
-        return resultOf(node(leader()).change(members(), to, "test", progress -> {}));
+    public long changeMembership(ClusterConfiguration target) throws Exception {
+        return awaitResult(node(leader()).changeConfiguration(members(), target, "test", progress -> {}));
     }
 
     public ClusterConfiguration members() {
@@ -159,8 +159,8 @@ public final class LocalCluster implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .until(
                         () -> nodes.values().stream()
-                                .filter(node -> !node.participation().isAside()
-                                        && node.confirmsLeadership().join())
+                                .filter(node -> !node.fencingState().isFenced()
+                                        && node.confirmLeadership().join())
                                 .findFirst()
                                 .flatMap(RaftNode::leader),
                         Optional::isPresent)
@@ -169,7 +169,7 @@ public final class LocalCluster implements AutoCloseable {
 
     public List<Member> followers() {
         Member leader = leader();
-        return node(leader).configuration().without(leader).voters();
+        return node(leader).configuration().withoutMember(leader).voters();
     }
 
     public Member follower() {
@@ -182,34 +182,34 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Pushes a new group to the leader, and waits for the acknowledgement. */
     public void push() throws Exception {
-        assertThat(resultOf(pushTo(leader()))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(awaitResult(pushTo(leader()))).isEqualTo(Outcome.ACCEPTED);
     }
 
     public CompletableFuture<Outcome> pushTo(Member member) {
-        return node(member).commandLog().append(TestPushes.put(TestPushes.key("job" + pushes++)));
+        return node(member).commandLog().append(TestPushes.put(TestPushes.key("job" + pushCount++)));
     }
 
     /** Returns the number of groups pushed so far. */
-    public int pushes() {
-        return pushes;
+    public int pushCount() {
+        return pushCount;
     }
 
     /** Returns the number of groups that a linearizable read on the member sees. */
-    public int readOf(Member member) throws Exception {
-        return resultOf(node(member).linearizable()).byKey().size();
+    public int readGroupCount(Member member) throws Exception {
+        return awaitResult(node(member).readLinearizable()).byKey().size();
     }
 
     public void awaitAllPushes(Member member) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(node(member).latest().byKey().size())
+                .untilAsserted(() -> assertThat(node(member).latestView().byKey().size())
                         .as("groups of %s", member)
-                        .isEqualTo(pushes));
+                        .isEqualTo(pushCount));
     }
 
-    public void stepAside(Member member) {
+    public void fence(Member member) {
         node(member)
-                .setParticipation(new FencingState(
-                        Optional.of(FencingState.Impairment.forwardingPushes("test")),
+                .setFencingState(new FencingState(
+                        Optional.of(FencingState.Impairment.withPushForwarding("test")),
                         true,
                         Set.of(),
                         Duration.ZERO,
@@ -217,8 +217,8 @@ public final class LocalCluster implements AutoCloseable {
                         Duration.ZERO));
     }
 
-    public void comeBack(Member member) {
-        node(member).setParticipation(FencingState.FULL);
+    public void unfence(Member member) {
+        node(member).setFencingState(FencingState.HEALTHY);
     }
 
     public void dropRemovalNotices() {
@@ -230,7 +230,7 @@ public final class LocalCluster implements AutoCloseable {
         return faults.computeIfAbsent(member.id(), id -> new CopyOnWriteArrayList<>());
     }
 
-    public static <T> T resultOf(CompletableFuture<T> future) throws Exception {
+    public static <T> T awaitResult(CompletableFuture<T> future) throws Exception {
         return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -241,17 +241,17 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private final class Link extends Neighbours {
-        Link() {
+    private final class NoticeDroppingLink extends InProcessPeerLink {
+        NoticeDroppingLink() {
             super(nodes);
         }
 
         @Override
         public CompletableFuture<Void> notifyRemoved(
-                Member removed, long configurationIndex, String by, Duration timeout) {
+                Member removed, long configurationIndex, String removedBy, Duration timeout) {
             return dropsRemovalNotices
                     ? CompletableFuture.failedFuture(new IOException("dropped"))
-                    : super.notifyRemoved(removed, configurationIndex, by, timeout);
+                    : super.notifyRemoved(removed, configurationIndex, removedBy, timeout);
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 public class NoPeers implements PeerLink {
     @Override
     public CompletableFuture<ProposeResult> propose(
-            Member member, Proposal proposal, boolean mayHandOn, Duration timeout) {
+            Member member, Proposal proposal, boolean mayForward, Duration timeout) {
         throw new AssertionError("there is nobody to ask");
     }
 
@@ -44,12 +44,12 @@ public class NoPeers implements PeerLink {
     }
 
     @Override
-    public CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String by, Duration timeout) {
+    public CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String removedBy, Duration timeout) {
         throw new AssertionError("there is nobody to ask");
     }
 
     @Override
-    public CompletableFuture<IsMemberReply> isMember(Member asked, NodeId id, Duration timeout) {
+    public CompletableFuture<IsMemberReply> isMember(Member peer, NodeId id, Duration timeout) {
         throw new AssertionError("there is nobody to ask");
     }
 }

@@ -7,7 +7,7 @@ import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -37,14 +37,14 @@ class PreviousFormatsTest {
     static final Path FORMATS = Path.of("src/test/resources/formats");
 
     static final String STORE = "store";
-    static final String STORE_OF_SCENES = Recording.SCENES + STORE;
+    static final String STORE_OF_SCENES = RecordedLog.SCENES + STORE;
     static final String CLUSTER = "formats";
     static final long TERM = 7;
 
     @TempDir
     Path temp;
 
-    static List<Path> versions() throws IOException {
+    static List<Path> recordedVersions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
             return directories
                     .filter(directory -> Files.isDirectory(directory.resolve(STORE)))
@@ -56,37 +56,37 @@ class PreviousFormatsTest {
     /**
      * Returns the versions that also recorded the logs of scenario tests, which are those with log format 8 or later.
      */
-    static List<Path> versionsWithScenes() throws IOException {
-        return versions().stream()
+    static List<Path> versionsWithScenarios() throws IOException {
+        return recordedVersions().stream()
                 .filter(directory -> !directory.getFileName().toString().matches("v0\\.1(-.*)?"))
                 .toList();
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("versions")
-    void recordedEntriesGiveTheirRecordedResultsAndTheRecordedStore(Path version) throws IOException {
-        assertStoreHas(version.resolve(STORE), Recording.read(version, "").replay());
+    @MethodSource("recordedVersions")
+    void replayedLogMatchesRecordedResultsAndStore(Path version) throws IOException {
+        assertStoreHas(version.resolve(STORE), RecordedLog.read(version, "").replay());
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("versionsWithScenes")
-    void recordedScenesGiveTheirRecordedResultsAndTheRecordedStore(Path version) throws IOException {
+    @MethodSource("versionsWithScenarios")
+    void replayedScenariosMatchRecordedResultsAndStore(Path version) throws IOException {
         StateView last = StateView.EMPTY;
-        for (Recording scene : Recording.readScenes(version)) {
+        for (RecordedLog scene : RecordedLog.readScenarios(version)) {
             last = scene.replay();
         }
 
         assertStoreHas(version.resolve(STORE_OF_SCENES), last);
-        assertThat(Views.dump(last))
+        assertThat(TestStateViews.dump(last))
                 .extracting(line -> line.split("\\W", 2)[0])
                 .contains("ledger", "gone", "marks", "Sender");
     }
 
     /** Constants are compared directly, because many limits are too large for a recorded log to reach. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("versionsWithScenes")
-    void recordedConstantsHaveTheirValues(Path version) throws Exception {
-        assertThat(RecordedConstants.differences(version, FormatConstants.read()))
+    @MethodSource("versionsWithScenarios")
+    void recordedConstantsAreUnchanged(Path version) throws Exception {
+        assertThat(RecordedConstants.findDifferences(version, FormatConstants.read()))
                 .as(
                         "another value needs a new format, and another name a line in %s/%s",
                         FORMATS, RecordedConstants.MOVES)
@@ -94,20 +94,20 @@ class PreviousFormatsTest {
     }
 
     private void assertStoreHas(Path checkpoint, StateView groups) throws IOException {
-        WorkingCopy.make(Optional.of(checkpoint), temp.resolve("live"));
+        WorkingCopy.create(Optional.of(checkpoint), temp.resolve("live"));
 
         try (GroupStore store = GroupStore.open(temp.resolve("live"), CLUSTER)) {
-            GroupStore.Content content = store.load();
+            GroupStore.LoadedState content = store.load();
 
             assertThat(content.appliedTerm()).isEqualTo(TERM);
-            assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(groups));
+            assertThat(TestStateViews.dump(content.view())).isEqualTo(TestStateViews.dump(groups));
         }
     }
 
     /** Unchecked pushes store inconsistent metrics, which exercise logic that no other recording reaches. */
     @Test
-    void recordedUncheckedEntriesGiveTheirRecordedResults() throws IOException {
-        Recording recording = Recording.read(FORMATS.resolve("v0.1"), "unchecked-");
+    void replayedUncheckedPushesMatchRecordedResults() throws IOException {
+        RecordedLog recording = RecordedLog.read(FORMATS.resolve("v0.1"), "unchecked-");
 
         assertThat(recording.states()).hasSizeGreaterThan(500);
         recording.replay();
@@ -115,10 +115,10 @@ class PreviousFormatsTest {
 
     /** A change to a command or format that the recording lacks would go undetected. */
     @Test
-    void theFirstRecordingHasEachCommandInEachFormat() throws IOException {
+    void oldestRecordingCoversOriginalCommandsAndFormats() throws IOException {
         Set<Integer> formats = new TreeSet<>();
         Set<Command.KindCase> kinds = EnumSet.noneOf(Command.KindCase.class);
-        for (LogEntry entry : Recording.read(FORMATS.resolve("v0.1"), "").entries()) {
+        for (LogEntry entry : RecordedLog.read(FORMATS.resolve("v0.1"), "").entries()) {
             formats.add(entry.getFormatVersion());
             entry.getCommandsList().forEach(command -> kinds.add(command.getKindCase()));
         }
@@ -129,11 +129,11 @@ class PreviousFormatsTest {
     }
 
     @Test
-    void theLastRecordingHasTheNewestFormatWithEachKindOfCommand() throws IOException {
-        Recording recording = Recording.read(versions().get(versions().size() - 1), "");
+    void latestRecordingCoversAllCommandsInNewestFormat() throws IOException {
+        RecordedLog recording = RecordedLog.read(recordedVersions().get(recordedVersions().size() - 1), "");
         Set<Class<?>> kinds = new HashSet<>();
         for (int i = 0; i < recording.entries().size(); i++) {
-            Batch batch = recording.batch(i);
+            Batch batch = recording.decodeBatch(i);
             if (batch.format() == LogFormat.NEWEST) {
                 batch.commands().forEach(command -> kinds.add(command.getClass()));
             }
@@ -142,7 +142,7 @@ class PreviousFormatsTest {
         assertThat(kinds)
                 .as("commands of format %d; see %s/README.md", LogFormat.NEWEST, FORMATS)
                 .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(dev.quorumgate.state.command.Command.Cases.class.getMethods())
+                        Stream.of(dev.quorumgate.state.command.Command.Visitor.class.getMethods())
                                 .<Class<?>>map(method -> method.getParameterTypes()[0])
                                 .toList());
     }

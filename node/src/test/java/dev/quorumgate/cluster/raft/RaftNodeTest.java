@@ -20,7 +20,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
@@ -68,7 +68,7 @@ class RaftNodeTest {
 
     @BeforeEach
     void start() throws Exception {
-        node = started(20_000);
+        node = startNode(20_000);
         read();
     }
 
@@ -78,31 +78,31 @@ class RaftNodeTest {
     }
 
     @Test
-    void theNextReadSeesAcceptedCommands() throws Exception {
+    void nextReadSeesAcceptedCommands() throws Exception {
         Outcome outcome = append(
                 TestPushes.put(TestPushes.key("a"), TestPushes.family("m", MetricType.GAUGE, TestPushes.metric(1))));
 
         assertThat(outcome).isEqualTo(Outcome.ACCEPTED);
         assertThat(read().family(TestPushes.key("a"), "m")).isPresent();
         assertThat(status().role()).isEqualTo(RaftStatus.Role.LEADER);
-        assertThat(node.confirmsLeadership().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        assertThat(node.confirmLeadership().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .isTrue();
     }
 
     @Test
-    void takesItsMembersFromTheLogNotFromItsFlags() throws Exception {
-        ClusterConfiguration founded = status().members();
+    void restartReadsMembershipFromLogInsteadOfFlags() throws Exception {
+        ClusterConfiguration initial = status().members();
 
         restart(20_000); // on another port
 
-        assertThat(founded.voters()).hasSize(1);
-        assertThat(status().members().voters()).isEqualTo(founded.voters());
+        assertThat(initial.voters()).hasSize(1);
+        assertThat(status().members().voters()).isEqualTo(initial.voters());
     }
 
     @Test
     void reportsReplicationProgress() throws Exception {
         restart(20);
-        fill(4);
+        appendRandomCommands(4);
         await().until(() -> status().snapshotIndex() > 0);
         await().until(() -> node.statistics().orElseThrow().storeBytes() > 0);
 
@@ -119,7 +119,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void stampsEntriesWithItsClockMonotonically() throws Exception {
+    void entryTimestampsStayMonotonicIfClockJumpsBack() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
         now = now.minusSeconds(500);
         append(TestPushes.put(TestPushes.key("b")));
@@ -133,55 +133,55 @@ class RaftNodeTest {
     }
 
     @Test
-    void restoresItsStateFromTheLog() throws Exception {
-        fill(1);
-        List<String> before = Views.dump(read());
+    void restoresStateFromLog() throws Exception {
+        appendRandomCommands(1);
+        List<String> before = TestStateViews.dump(read());
 
         node.close();
         deleteSnapshots();
-        node = started(20_000);
+        node = startNode(20_000);
 
-        assertThat(Views.dump(read()).subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
+        assertThat(TestStateViews.dump(read()).subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
     }
 
     @Test
-    void restoresItsStateFromASnapshotAndTheLog() throws Exception {
+    void restoresStateFromSnapshotAndLog() throws Exception {
         restart(20);
-        fill(2);
+        appendRandomCommands(2);
         await().until(() -> status().snapshotIndex() > 0);
-        fill(3);
-        List<String> before = Views.dump(read());
+        appendRandomCommands(3);
+        List<String> before = TestStateViews.dump(read());
 
         restart(20);
 
-        assertThat(Views.dump(read()).subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
+        assertThat(TestStateViews.dump(read()).subList(1, before.size())).isEqualTo(before.subList(1, before.size()));
     }
 
     @Test
-    void appliesARepeatedBatchOnce() throws Exception {
+    void appliesRetriedBatchOnce() throws Exception {
         byte[] entry =
                 CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "first"))));
         Proposal proposal = new Proposal(new Proposal.Id(Proposal.newClientId(), 1), entry);
         node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long sequence = read().position().sequence();
 
-        ProposeResult again = node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        ProposeResult retried = node.propose(proposal, Duration.ZERO).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
-        assertThat(again).isInstanceOf(ProposeResult.Applied.class);
+        assertThat(retried).isInstanceOf(ProposeResult.Applied.class);
         assertThat(read().position().sequence()).isEqualTo(sequence);
     }
 
     @Test
-    void stopsAtAnUnreadableEntryWithAReason() throws Exception {
+    void stopsAndReportsFaultAtUnreadableEntry() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
-        byte[] fromTheFuture = LogEntry.newBuilder()
+        byte[] unsupportedEntry = LogEntry.newBuilder()
                 .setFormatVersion(1)
                 .addCommands(dev.quorumgate.proto.log.Command.getDefaultInstance())
                 .build()
                 .toByteArray();
 
         CompletableFuture<ProposeResult> proposed =
-                node.proposeHere(new Proposal(new Proposal.Id(Proposal.newClientId(), 1), fromTheFuture));
+                node.proposeLocally(new Proposal(new Proposal.Id(Proposal.newClientId(), 1), unsupportedEntry));
 
         await().until(() -> !faults.isEmpty());
         assertThat(faults.get(0))
@@ -194,7 +194,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void refusesPushesButAcceptsDeletesWithoutSpace() throws Exception {
+    void rejectsPushesButAcceptsDeletesOnFullDisk() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
         noSpace = Optional.of("the disk of n1 is nearly full");
 
@@ -219,12 +219,12 @@ class RaftNodeTest {
     }
 
     @Test
-    void refusesUnreadableEntriesFromOtherNodes() throws Exception {
-        byte[] fromTheFuture =
+    void rejectsUnreadableEntriesFromOtherNodes() throws Exception {
+        byte[] unsupportedEntry =
                 LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
         ProposeResult result = node.propose(
-                        new Proposal(new Proposal.Id(Proposal.newClientId(), 1), fromTheFuture), Duration.ZERO)
+                        new Proposal(new Proposal.Id(Proposal.newClientId(), 1), unsupportedEntry), Duration.ZERO)
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
         assertThat(result)
@@ -237,7 +237,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void refusesAnOversizedEntryAndContinues() throws Exception {
+    void rejectsOversizedEntryAndKeepsLeadership() throws Exception {
         byte[] large = CommandCodec.encode(
                 List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "x".repeat(20 << 20)))));
 
@@ -248,43 +248,43 @@ class RaftNodeTest {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         ProposeResult.Unreadable.class,
-                        refused -> assertThat(refused.reason()).contains("the leader can store 16842752"));
+                        rejected -> assertThat(rejected.reason()).contains("the leader can store 16842752"));
         assertThat(append(TestPushes.put(TestPushes.key("a")))).isEqualTo(Outcome.ACCEPTED);
         assertThat(status().term()).isEqualTo(1);
     }
 
     @Test
-    void keepsAPinnedSnapshotWhenNewerOnesAreTaken() throws Exception {
+    void pinnedSnapshotSurvivesNewerSnapshots() throws Exception {
         restart(20);
-        fill(2);
+        appendRandomCommands(2);
         StateView pinnedView = read();
         try (PinnedSnapshot pinned = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
-            fill(3);
-            fill(4);
+            appendRandomCommands(3);
+            appendRandomCommands(4);
             await().until(() ->
-                    status().snapshotIndex() > pinned.about().position().appliedIndex());
+                    status().snapshotIndex() > pinned.metadata().position().appliedIndex());
 
-            assertThat(pinned.about().position()).isEqualTo(pinnedView.position());
-            assertThat(pinned.groups()).isEqualTo(pinnedView.byKey().size());
-            assertThat(pinned.series()).isEqualTo(pinnedView.seriesCount());
+            assertThat(pinned.metadata().position()).isEqualTo(pinnedView.position());
+            assertThat(pinned.groupCount()).isEqualTo(pinnedView.byKey().size());
+            assertThat(pinned.seriesCount()).isEqualTo(pinnedView.seriesCount());
             StateView read =
-                    StoreLoader.load("it", CLUSTER.toString(), pinned.records()).groups();
-            assertThat(Views.dump(read)).isEqualTo(Views.dump(pinnedView));
+                    StoreLoader.load("it", CLUSTER.toString(), pinned.records()).view();
+            assertThat(TestStateViews.dump(read)).isEqualTo(TestStateViews.dump(pinnedView));
         }
         assertThat(storage.resolve("raft/pins")).isEmptyDirectory();
     }
 
     @Test
-    void reportsThatThereIsNoSnapshotToPin() {
+    void pinningSnapshotFailsInEmptyCluster() {
         assertThatThrownBy(() -> node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false))
                 .hasMessageContaining("nothing has been stored in this cluster yet");
     }
 
     @Test
-    void namesTheDamagedSnapshot() throws Exception {
-        fill(2);
+    void corruptionErrorIncludesSnapshotPath() throws Exception {
+        appendRandomCommands(2);
         node.takeSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS)).get();
-        Path table = LiveFiles.under(storage.resolve("raft")).keySet().stream()
+        Path table = LiveFiles.list(storage.resolve("raft")).keySet().stream()
                 .filter(each -> each.toString().matches(".*/snapshot\\.[^/]*/[^/]*\\.sst"))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
@@ -303,32 +303,32 @@ class RaftNodeTest {
     }
 
     @Test
-    void releasesThePinOfADeadProcess() throws Exception {
+    void restartDeletesLeftoverPinnedSnapshot() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
-        try (PinnedSnapshot left = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
+        try (PinnedSnapshot leftover = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
             assertThat(storage.resolve("raft/pins")).isNotEmptyDirectory();
 
             restart(20_000);
 
             assertThat(storage.resolve("raft/pins")).doesNotExist();
-            assertThat(left.groups()).isEqualTo(1);
+            assertThat(leftover.groupCount()).isEqualTo(1);
         }
     }
 
     @Test
     void deletesOldSegmentsBySize() throws Exception {
         node.close();
-        node = started(20_000, 1 << 20);
+        node = startNode(20_000, 1 << 20);
         for (int i = 0; i < 40; i++) {
             append(TestPushes.put(
-                    TestPushes.key("a"), TestPushes.described("m", "x".repeat(200_000) + i, TestPushes.metric(i))));
+                    TestPushes.key("a"), TestPushes.gaugeWithHelp("m", "x".repeat(200_000) + i, TestPushes.metric(i))));
         }
 
         await().untilAsserted(() -> assertThat(logBytes()).isLessThan(3 << 20));
     }
 
     @Test
-    void aFailedSnapshotDoesNotBlockTheNext() throws Exception {
+    void failedSnapshotDoesNotBlockNextSnapshot() throws Exception {
         append(TestPushes.put(TestPushes.key("a")));
         Path snapshots = storage.resolve("raft").resolve(CLUSTER.toString()).resolve("sm");
         Path elsewhere = storage.resolve("elsewhere");
@@ -347,7 +347,7 @@ class RaftNodeTest {
     }
 
     private long logBytes() throws IOException {
-        return LiveFiles.under(storage.resolve("raft")).entrySet().stream()
+        return LiveFiles.list(storage.resolve("raft")).entrySet().stream()
                 .filter(file -> file.getKey().getFileName().toString().startsWith("log_"))
                 .mapToLong(file -> file.getValue().size())
                 .sum();
@@ -355,14 +355,14 @@ class RaftNodeTest {
 
     private void restart(long snapshotEntries) throws IOException {
         node.close();
-        node = started(snapshotEntries);
+        node = startNode(snapshotEntries);
     }
 
-    private RaftNode started(long snapshotEntries) throws IOException {
-        return started(snapshotEntries, 64 << 20);
+    private RaftNode startNode(long snapshotEntries) throws IOException {
+        return startNode(snapshotEntries, 64 << 20);
     }
 
-    private RaftNode started(long snapshotEntries, long snapshotLogBytes) throws IOException {
+    private RaftNode startNode(long snapshotEntries, long snapshotLogBytes) throws IOException {
         RaftSettings settings = new TestSettings(TestSettings.member("n1"), storage)
                 .snapshotEntries(snapshotEntries)
                 .snapshotLogBytes(snapshotLogBytes)
@@ -383,26 +383,26 @@ class RaftNodeTest {
                 return this;
             }
         };
-        RaftNode started = new RaftNode(
+        RaftNode newNode = new RaftNode(
                 settings,
                 new NoPeers(),
                 clock,
                 (fault, detail) -> faults.add(fault + " " + detail),
-                new AnyWrite() {
+                new AllowAllAdmission() {
                     @Override
-                    public Optional<String> refusesPushesBecause() {
+                    public Optional<String> pushRejectionReason() {
                         return noSpace;
                     }
                 },
                 unloaded -> {},
                 () -> "starting");
-        started.start(CLUSTER);
-        return started;
+        newNode.start(CLUSTER);
+        return newNode;
     }
 
-    private void fill(int seed) throws Exception {
+    private void appendRandomCommands(int seed) throws Exception {
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-        for (Batch batch : new RandomLog(seed, 20).batches(60)) {
+        for (Batch batch : new RandomLog(seed, 20).generateBatches(60)) {
             for (Command command : batch.commands()) {
                 // Wait for each command, so that it gets its own entry.
                 outcomes.add(node.commandLog().append(command));
@@ -420,7 +420,7 @@ class RaftNodeTest {
     }
 
     private StateView read() throws Exception {
-        return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return node.readLinearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /**

@@ -32,73 +32,73 @@ class RecordFormats {
 
     @Test
     void recordsEntries() throws Exception {
-        Path store = unused(PreviousFormatsTest.STORE);
-        try (OutputStream entries = compressed(Recording.ENTRIES);
-                Writer states = Files.newBufferedWriter(directory.resolve(Recording.STATES))) {
-            checkpoint(write(FormatsHistory.batches(), entries, states), store);
+        Path store = requireNewPath(PreviousFormatsTest.STORE);
+        try (OutputStream entries = createGzipFile(RecordedLog.ENTRIES);
+                Writer states = Files.newBufferedWriter(directory.resolve(RecordedLog.STATES))) {
+            writeCheckpoint(writeLog(FormatCoverageLog.generateBatches(), entries, states), store);
         }
     }
 
     @Test
     void recordsScenes() throws IOException {
-        Path store = unused(PreviousFormatsTest.STORE_OF_SCENES);
+        Path store = requireNewPath(PreviousFormatsTest.STORE_OF_SCENES);
         StateView last = StateView.EMPTY;
-        try (OutputStream entries = compressed(Recording.SCENES + Recording.ENTRIES);
+        try (OutputStream entries = createGzipFile(RecordedLog.SCENES + RecordedLog.ENTRIES);
                 Writer states = new OutputStreamWriter(
-                        compressed(Recording.SCENES + Recording.STATES), StandardCharsets.UTF_8)) {
-            for (PlayedScenes.Scene scene : PlayedScenes.play()) {
-                states.write(Recording.HEADING + scene.name() + "\n");
-                last = write(scene.batches(), entries, states);
+                        createGzipFile(RecordedLog.SCENES + RecordedLog.STATES), StandardCharsets.UTF_8)) {
+            for (TestLogCollector.Scene scene : TestLogCollector.collect()) {
+                states.write(RecordedLog.HEADING + scene.name() + "\n");
+                last = writeLog(scene.batches(), entries, states);
             }
         }
-        checkpoint(last, store);
+        writeCheckpoint(last, store);
     }
 
     @Test
     void recordsConstants() throws Exception {
-        RecordedConstants.write(unused(RecordedConstants.FILE), FormatConstants.read());
+        RecordedConstants.write(requireNewPath(RecordedConstants.FILE), FormatConstants.read());
     }
 
-    private Path unused(String name) throws IOException {
+    private Path requireNewPath(String name) throws IOException {
         Path path = Files.createDirectories(directory).resolve(name);
         assertThat(path).as("a record is never made again").doesNotExist();
         return path;
     }
 
-    private OutputStream compressed(String name) throws IOException {
+    private OutputStream createGzipFile(String name) throws IOException {
         return new GZIPOutputStream(Files.newOutputStream(directory.resolve(name + ".gz")));
     }
 
     /** Writes each log entry and its result, and returns the final state view. */
-    private static StateView write(List<Batch> log, OutputStream entries, Writer states) throws IOException {
-        StateView groups = StateView.EMPTY;
+    private static StateView writeLog(List<Batch> log, OutputStream entries, Writer states) throws IOException {
+        StateView view = StateView.EMPTY;
         for (Batch batch : log) {
             encode(batch).writeDelimitedTo(entries);
-            StateTransition step = CommandExecutor.apply(groups, batch);
-            groups = step.next();
-            states.write(Recording.state(step) + "\n");
+            StateTransition transition = CommandExecutor.apply(view, batch);
+            view = transition.next();
+            states.write(RecordedLog.formatResult(transition) + "\n");
         }
-        return groups;
+        return view;
     }
 
     private static LogEntry encode(Batch batch) throws IOException {
         ByteString commands = ByteString.copyFrom(CommandCodec.encode(
                 batch.commands().stream().map(CommandCodec::encode).toList()));
-        ByteString time = ByteString.copyFrom(CommandCodec.encodeStamp(
+        ByteString time = ByteString.copyFrom(CommandCodec.encodeLeaderFields(
                 batch.proposedAtNanos(), batch.format(), batch.trashBytesMax().orElse(0), batch.quota()));
         LogEntry.Builder entry = LogEntry.newBuilder().mergeFrom(commands.concat(time));
         batch.origins()
                 .forEach(origin -> entry.addOriginsBuilder()
                         .setClientId(ByteString.fromHex(origin.sender()))
                         .setCallId(origin.callId())
-                        .setCommands(origin.commands()));
+                        .setCommands(origin.commandCount()));
         return entry.build();
     }
 
-    private static void checkpoint(StateView groups, Path target) throws IOException {
+    private static void writeCheckpoint(StateView view, Path target) throws IOException {
         try (GroupStore store = GroupStore.open(Files.createTempDirectory("formats"), PreviousFormatsTest.CLUSTER)) {
             store.load();
-            store.checkpoint(groups, PreviousFormatsTest.TERM, target);
+            store.checkpoint(view, PreviousFormatsTest.TERM, target);
         }
     }
 }

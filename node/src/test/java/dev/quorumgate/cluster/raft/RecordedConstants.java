@@ -28,7 +28,7 @@ final class RecordedConstants {
     }
 
     /** Returns a line for each recorded constant that has since changed its value or been removed. */
-    static List<String> differences(Path version, Map<String, String> today) throws IOException {
+    static List<String> findDifferences(Path version, Map<String, String> current) throws IOException {
         List<String[]> moves = Files.readAllLines(version.resolveSibling(MOVES)).stream()
                 .map(line -> line.split(" +", -1))
                 .filter(move -> move[0].equals("*")
@@ -41,8 +41,8 @@ final class RecordedConstants {
             for (String[] move : moves) {
                 name = FormatConstants.isWithin(name, move[1]) ? move[2] + name.substring(move[1].length()) : name;
             }
-            if (!recorded[1].equals(today.get(name))) {
-                differences.add(name + " was " + recorded[1] + ", and is " + today.getOrDefault(name, "missing"));
+            if (!recorded[1].equals(current.get(name))) {
+                differences.add(name + " was " + recorded[1] + ", and is " + current.getOrDefault(name, "missing"));
             }
         }
         return differences;

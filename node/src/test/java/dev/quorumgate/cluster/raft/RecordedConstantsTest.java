@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that a recorded format constant may be renamed, but not changed or removed. */
 class RecordedConstantsTest {
     @Test
-    void followsTheMovesOfItsVersion(@TempDir Path formats) throws IOException {
+    void comparisonAppliesOnlyRenamesListedForVersion(@TempDir Path formats) throws IOException {
         Path version = Files.createDirectory(formats.resolve("v1"));
         RecordedConstants.write(
                 version.resolve(RecordedConstants.FILE),
@@ -23,7 +23,7 @@ class RecordedConstantsTest {
                 formats.resolve(RecordedConstants.MOVES),
                 List.of("# a comment", "", "v1 A.MAX OldA.MAX", "v1 B OldB", "v2 C OldC"));
 
-        assertThat(RecordedConstants.differences(
+        assertThat(RecordedConstants.findDifferences(
                         version,
                         Map.of("A.MAX", "9", "OldA.MAX", "1", "A.MAX_AGE", "2", "OldB.MAX", "6", "OldC.MAX", "4")))
                 .containsExactly("OldB.MAX was 3, and is 6", "C.MAX was 4, and is missing");

@@ -41,7 +41,7 @@ public final class TestNode implements Closeable {
 
     /** Starts node n1 on a new or existing data directory. */
     public static TestNode start(Path storage, UUID clusterId, long snapshotEntries) throws IOException {
-        return start(storage, clusterId, snapshotEntries, new AnyWrite());
+        return start(storage, clusterId, snapshotEntries, new AllowAllAdmission());
     }
 
     static TestNode start(Path storage, UUID clusterId, long snapshotEntries, WriteAdmission admission)
@@ -65,8 +65,8 @@ public final class TestNode implements Closeable {
      * Appends seeded random commands, one per entry. Waits for each snapshot that becomes due, so that snapshot indexes
      * are deterministic.
      */
-    public void fill(int seed, int batches) throws Exception {
-        for (Batch batch : new RandomLog(seed, 20).batches(batches)) {
+    public void appendRandomCommands(int seed, int batches) throws Exception {
+        for (Batch batch : new RandomLog(seed, 20).generateBatches(batches)) {
             for (Command command : batch.commands()) {
                 node.commandLog().append(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (isSnapshotDue()) {
@@ -77,7 +77,7 @@ public final class TestNode implements Closeable {
     }
 
     private boolean isSnapshotDue() {
-        return node.latest().position().appliedIndex() - snapshotIndex() >= snapshotEntries;
+        return node.latestView().position().appliedIndex() - snapshotIndex() >= snapshotEntries;
     }
 
     ProposeResult propose(Proposal proposal) throws Exception {
@@ -86,7 +86,7 @@ public final class TestNode implements Closeable {
     }
 
     public StateView read() throws Exception {
-        return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return node.readLinearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     public CompletableFuture<Outcome> append(Command command) {
@@ -109,24 +109,24 @@ public final class TestNode implements Closeable {
      * Copies the data directory of the running node, to simulate a power failure while idle. Retries if files change
      * during the copy, because a snapshot may still be in progress.
      */
-    public void copyTo(Path target) throws IOException {
-        while (!isCopiedUnchanged(target)) {
-            WorkingCopy.delete(target);
+    public void copyDataDirectory(Path target) throws IOException {
+        while (!tryConsistentCopy(target)) {
+            WorkingCopy.deleteRecursively(target);
         }
     }
 
-    private boolean isCopiedUnchanged(Path target) throws IOException {
-        Map<Path, LiveFiles.State> files = LiveFiles.under(storage);
-        for (Path each : files.keySet()) {
-            Path copy = target.resolve(storage.relativize(each).toString());
+    private boolean tryConsistentCopy(Path target) throws IOException {
+        Map<Path, LiveFiles.FileInfo> files = LiveFiles.list(storage);
+        for (Path file : files.keySet()) {
+            Path copy = target.resolve(storage.relativize(file).toString());
             Files.createDirectories(copy.getParent());
             try {
-                Files.copy(each, copy);
+                Files.copy(file, copy);
             } catch (NoSuchFileException e) {
                 return false;
             }
         }
-        return LiveFiles.under(storage).equals(files);
+        return LiveFiles.list(storage).equals(files);
     }
 
     @Override

@@ -16,7 +16,7 @@ public final class TestSettings {
 
     private final Member self;
     private final Path storage;
-    private Optional<InitialMembers> founders;
+    private Optional<InitialMembers> initialMembers;
     private RaftSettings.JoinState joinState = RaftSettings.JoinState.MEMBER;
     private Duration electionTimeout = Duration.ofMillis(500);
     private long snapshotEntries = 20_000;
@@ -25,22 +25,22 @@ public final class TestSettings {
     public TestSettings(Member self, Path storage) {
         this.self = self;
         this.storage = storage;
-        this.founders = Optional.of(new InitialMembers(List.of(self)));
+        this.initialMembers = Optional.of(new InitialMembers(List.of(self)));
     }
 
     /** Returns a member with free loopback ports. */
     public static Member member(String id) {
-        return new Member(NodeId.of(id), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:" + FreePorts.take());
+        return new Member(NodeId.of(id), "127.0.0.1:" + FreePorts.allocate(), "127.0.0.1:" + FreePorts.allocate());
     }
 
-    public TestSettings founders(InitialMembers members) {
-        founders = Optional.of(members);
+    public TestSettings initialMembers(InitialMembers members) {
+        initialMembers = Optional.of(members);
         return this;
     }
 
     /** Configures a node that joins an existing cluster instead of being an initial member. */
-    public TestSettings joins(RaftSettings.JoinState state) {
-        founders = Optional.empty();
+    public TestSettings joinState(RaftSettings.JoinState state) {
+        initialMembers = Optional.empty();
         joinState = state;
         return this;
     }
@@ -63,7 +63,7 @@ public final class TestSettings {
     public RaftSettings build() {
         return new RaftSettings(
                 self,
-                founders,
+                initialMembers,
                 joinState,
                 false,
                 self.host(),

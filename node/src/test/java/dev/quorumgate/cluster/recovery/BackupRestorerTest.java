@@ -12,9 +12,9 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.backup.BackupManifest;
-import dev.quorumgate.storage.backup.DamagedBackupException;
+import dev.quorumgate.storage.backup.CorruptBackupException;
 import dev.quorumgate.storage.directory.BootstrapIds;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupRestorerTest {
     private static final Member N1 = new Member("n1", "127.0.0.1", 9191, 9192);
     private static final Member N2 = new Member("n2", "127.0.0.1", 9291, 9292);
-    private static final InitialMembers BOTH = new InitialMembers(List.of(N1, N2));
+    private static final InitialMembers TWO_MEMBERS = new InitialMembers(List.of(N1, N2));
 
     @TempDir
     Path directory;
@@ -53,59 +53,59 @@ class BackupRestorerTest {
     private Path storage;
 
     @BeforeEach
-    void write() throws IOException {
+    void writeBackup() throws IOException {
         file = directory.resolve("a.qgb");
         storage = directory.resolve("data");
         Backups.write(3, file);
     }
 
     @Test
-    void verifiesABackup() throws IOException {
-        BackupFile.Facts facts = BackupFile.verify(file);
+    void verifyReportsSizeAndGroupCountOfValidBackup() throws IOException {
+        BackupFile.Metadata summary = BackupFile.verify(file);
 
-        assertThat(facts).isEqualTo(BackupFile.inspect(file));
-        assertThat(facts.bytes()).isEqualTo(Files.size(file));
-        assertThat(facts.manifest().groups())
-                .isEqualTo(Backups.stored(3).byKey().size());
+        assertThat(summary).isEqualTo(BackupFile.inspect(file));
+        assertThat(summary.bytes()).isEqualTo(Files.size(file));
+        assertThat(summary.manifest().groups())
+                .isEqualTo(Backups.randomState(3).byKey().size());
     }
 
     @Test
-    void restoresTheContentOfTheBackup() throws IOException {
-        BackupRestorer restore = BackupRestorer.alone(file, storage, N1);
-        restore.run();
+    void restoredStateEqualsBackup() throws IOException {
+        BackupRestorer restorer = BackupRestorer.forStandaloneNode(file, storage, N1);
+        restorer.run();
 
-        StateView stored = Backups.stored(3);
-        assertThat(Views.dump(load(restore, stored))).isEqualTo(Views.dump(stored));
-        try (Stream<Path> all = Files.list(storage)) {
-            assertThat(all.map(each -> each.getFileName().toString()))
+        StateView stored = Backups.randomState(3);
+        assertThat(TestStateViews.dump(loadRestoredState(restorer, stored))).isEqualTo(TestStateViews.dump(stored));
+        try (Stream<Path> paths = Files.list(storage)) {
+            assertThat(paths.map(each -> each.getFileName().toString()))
                     .containsExactlyInAnyOrder("identity", "lock", "raft");
         }
     }
 
     @Test
-    void leavesOutTheRulesAndAnUnfinishedChangeOfThem() throws IOException {
+    void withoutRulesOmitsCurrentAndPendingRules() throws IOException {
         TestReplica replica = new TestReplica();
-        replica.store(LargePushes.groups(4000, i -> TestPushes.key("ci", "run", "r" + i)));
+        replica.applyAll(LargePushes.groupPushes(4000, i -> TestPushes.key("ci", "run", "r" + i)));
         replica.run(TestRules.set("access: [{user: ann, may: admin}]"));
-        replica.entry(List.of(TestRules.set(IntStream.range(0, 60)
+        replica.applyEntry(List.of(TestRules.set(IntStream.range(0, 60)
                 .mapToObj(i -> "- {match: '{run=~\".*" + i + "\"}', max_series: 1000000}\n")
                 .collect(Collectors.joining("", "rules:\n", "")))));
         StateView stored = replica.view();
         assertThat(stored.backlog().rules()).isPresent();
         Backups.write(stored, file);
-        BackupRestorer complete = BackupRestorer.among(file, storage, "n1", BOTH);
+        BackupRestorer complete = BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS);
 
-        BackupRestorer restore = complete.withoutRules();
-        restore.run();
+        BackupRestorer restorer = complete.withoutRules();
+        restorer.run();
 
-        StateView restored = load(restore, stored);
+        StateView restored = loadRestoredState(restorer, stored);
         assertThat(restored.rules().document()).isEqualTo(Rules.NONE);
         assertThat(restored.backlog().rules()).isEmpty();
-        assertThat(Views.exposedSeries(restored)).isEqualTo(Views.exposedSeries(stored));
+        assertThat(TestStateViews.exposedSeries(restored)).isEqualTo(TestStateViews.exposedSeries(stored));
         assertThat(complete.rules()).isEqualTo(stored.rules().document());
-        assertThat(restore.clusterId())
+        assertThat(restorer.clusterId())
                 .isNotEqualTo(complete.clusterId())
-                .isEqualTo(BackupRestorer.among(file, storage, "n2", BOTH)
+                .isEqualTo(BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS)
                         .withoutRules()
                         .clusterId());
     }
@@ -115,129 +115,129 @@ class BackupRestorerTest {
      * pushes.
      */
     @Test
-    void knowsThatASurvivingNodeHasData() throws IOException {
-        BackupRestorer.alone(file, storage, N1).run();
+    void marksSingleNodeDirectoryAsRestored() throws IOException {
+        BackupRestorer.forStandaloneNode(file, storage, N1).run();
 
-        assertThat(identity(storage).origin()).isEqualTo(DataDirectory.Identity.Origin.RESTORED);
+        assertThat(readIdentity(storage).origin()).isEqualTo(DataDirectory.Identity.Origin.RESTORED);
     }
 
     @Test
-    void hasTheSameClusterIdOnEachMachine() throws IOException {
-        BackupRestorer first = BackupRestorer.among(file, storage, "n1", BOTH);
-        BackupRestorer second = BackupRestorer.among(file, directory.resolve("other"), "n2", BOTH);
+    void derivesClusterIdFromBackupAndMemberList() throws IOException {
+        BackupRestorer first = BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS);
+        BackupRestorer second = BackupRestorer.forClusterMember(file, directory.resolve("other"), "n2", TWO_MEMBERS);
 
         assertThat(first.clusterId()).isEqualTo(second.clusterId());
         assertThat(first.clusterId().toString()).isNotEqualTo(Backups.CLUSTER);
-        assertThat(first.clusterId().toString()).isNotEqualTo(BootstrapIds.ofList(BOTH.canonical()));
+        assertThat(first.clusterId().toString()).isNotEqualTo(BootstrapIds.deriveHandshakeId(TWO_MEMBERS.toCanonicalString()));
         assertThat(first.clusterId())
-                .isNotEqualTo(BackupRestorer.among(file, storage, "n1", new InitialMembers(List.of(N1)))
+                .isNotEqualTo(BackupRestorer.forClusterMember(file, storage, "n1", new InitialMembers(List.of(N1)))
                         .clusterId());
         Path other = directory.resolve("b.qgb");
         Backups.write(4, other);
         assertThat(first.clusterId())
-                .isNotEqualTo(BackupRestorer.among(other, storage, "n1", BOTH).clusterId());
+                .isNotEqualTo(BackupRestorer.forClusterMember(other, storage, "n1", TWO_MEMBERS).clusterId());
     }
 
     @Test
-    void marksEachDirectoryAsOneWithoutVotes() throws IOException {
-        BackupRestorer first = BackupRestorer.among(file, storage, "n1", BOTH);
+    void restoredDirectoryHasUniqueIdAndAwaitsBootstrap() throws IOException {
+        BackupRestorer first = BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS);
         first.run();
-        BackupRestorer again = BackupRestorer.among(file, directory.resolve("again"), "n1", BOTH);
-        again.run();
+        BackupRestorer second = BackupRestorer.forClusterMember(file, directory.resolve("again"), "n1", TWO_MEMBERS);
+        second.run();
 
-        DataDirectory.Identity identity = identity(storage);
-        assertThat(identity.founded()).isFalse();
+        DataDirectory.Identity identity = readIdentity(storage);
+        assertThat(identity.hasParticipated()).isFalse();
         assertThat(identity.clusterId()).isEqualTo(first.clusterId().toString());
-        assertThat(identity.initialMembers()).isEqualTo(BOTH.canonical());
-        assertThat(identity(directory.resolve("again")).incarnation()).isNotEqualTo(identity.incarnation());
+        assertThat(identity.initialMembers()).isEqualTo(TWO_MEMBERS.toCanonicalString());
+        assertThat(readIdentity(directory.resolve("again")).incarnation()).isNotEqualTo(identity.incarnation());
     }
 
     @Test
-    void overwritesNothing() throws IOException {
-        BackupRestorer.among(file, storage, "n1", BOTH).run();
-        DataDirectory.Identity before = identity(storage);
+    void rejectsNonEmptyDataDirectory() throws IOException {
+        BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS).run();
+        DataDirectory.Identity before = readIdentity(storage);
 
-        assertThatThrownBy(() -> BackupRestorer.among(file, storage, "n2", BOTH).run())
+        assertThatThrownBy(() -> BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS).run())
                 .isInstanceOf(RefusedForSafetyException.class)
                 .hasMessageContaining("'" + storage + "' is not empty, it has identity, raft;");
-        assertThat(identity(storage)).isEqualTo(before);
+        assertThat(readIdentity(storage)).isEqualTo(before);
     }
 
     /** File systems create a {@code lost+found} directory in their root, which not every user can read. */
     @Test
-    void keepsOtherFilesInTheRootOfAVolume() throws IOException {
-        Path found = Files.createDirectories(storage.resolve("lost+found"));
-        Files.createSymbolicLink(found.resolve("unreadable"), Path.of("nowhere"));
+    void keepsLostAndFoundInVolumeRoot() throws IOException {
+        Path lostAndFound = Files.createDirectories(storage.resolve("lost+found"));
+        Files.createSymbolicLink(lostAndFound.resolve("unreadable"), Path.of("nowhere"));
 
-        BackupRestorer.alone(file, storage, N1).run();
+        BackupRestorer.forStandaloneNode(file, storage, N1).run();
 
-        assertThat(identity(storage).node()).isEqualTo("n1");
-        assertThat(found).isNotEmptyDirectory();
+        assertThat(readIdentity(storage).node()).isEqualTo("n1");
+        assertThat(lostAndFound).isNotEmptyDirectory();
     }
 
     @ParameterizedTest(name = "at the start of a node: {0}")
     @ValueSource(booleans = {false, true})
-    void fillsADirectoryWhoseLogHasItsOwnDisk(boolean isAtStart) throws IOException {
+    void restoresWithRaftLogOnSeparateDisk(boolean atStartup) throws IOException {
         Path otherDisk = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(otherDisk), "skipped: needs a second file system");
         Path disk = Files.createTempDirectory(otherDisk, "log");
         try {
-            Path found = Files.createDirectory(disk.resolve("lost+found"));
+            Path lostAndFound = Files.createDirectory(disk.resolve("lost+found"));
             Files.createDirectories(disk.resolve("restoring/interrupted"));
             Path log = Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), disk);
-            BackupRestorer restore = BackupRestorer.alone(file, storage, N1);
+            BackupRestorer restorer = BackupRestorer.forStandaloneNode(file, storage, N1);
 
             Files.delete(file);
-            assertThatThrownBy(() -> run(restore, isAtStart)).isInstanceOf(NoSuchFileException.class);
-            assertThat(DataLayout.belongsToANode(storage)).isFalse();
+            assertThatThrownBy(() -> runRestore(restorer, atStartup)).isInstanceOf(NoSuchFileException.class);
+            assertThat(DataLayout.hasNodeData(storage)).isFalse();
             Backups.write(3, file);
-            run(restore, isAtStart);
+            runRestore(restorer, atStartup);
 
-            assertThat(Views.dump(load(restore, Backups.stored(3)))).isEqualTo(Views.dump(Backups.stored(3)));
-            assertThat(identity(storage).node()).isEqualTo("n1");
+            assertThat(TestStateViews.dump(loadRestoredState(restorer, Backups.randomState(3)))).isEqualTo(TestStateViews.dump(Backups.randomState(3)));
+            assertThat(readIdentity(storage).node()).isEqualTo("n1");
             assertThat(log).isSymbolicLink();
-            try (Stream<Path> all = Files.list(disk)) {
-                assertThat(all)
+            try (Stream<Path> paths = Files.list(disk)) {
+                assertThat(paths)
                         .containsExactlyInAnyOrder(
-                                found, disk.resolve(restore.clusterId().toString()));
+                                lostAndFound, disk.resolve(restorer.clusterId().toString()));
             }
         } finally {
-            WorkingCopy.delete(disk);
+            WorkingCopy.deleteRecursively(disk);
         }
     }
 
     @ParameterizedTest(name = "at the start of a node: {0}")
     @ValueSource(booleans = {false, true})
-    void saysThatTheDiskOfTheLogIsMissing(boolean isAtStart) throws IOException {
+    void reportsUnmountedRaftLogDisk(boolean atStartup) throws IOException {
         Files.createSymbolicLink(Files.createDirectory(storage).resolve("raft"), directory.resolve("unmounted"));
 
-        assertThatThrownBy(() -> run(BackupRestorer.alone(file, storage, N1), isAtStart))
+        assertThatThrownBy(() -> runRestore(BackupRestorer.forStandaloneNode(file, storage, N1), atStartup))
                 .hasMessageContaining("mount the Raft log disk");
     }
 
-    private void run(BackupRestorer restore, boolean isAtStart) throws IOException {
-        if (isAtStart) {
+    private void runRestore(BackupRestorer restorer, boolean atStartup) throws IOException {
+        if (atStartup) {
             try (DataDirectory opened = DataDirectory.open(storage)) {
-                assertThat(opened.identity()).isEmpty();
-                restore.runIn(opened);
+                assertThat(opened.readIdentity()).isEmpty();
+                restorer.restoreInto(opened);
             }
         } else {
-            restore.run();
+            restorer.run();
         }
     }
 
     /** The node may run as a different user than the restore command. */
     @Test
-    void restoredFilesBelongToTheOwnerOfTheDirectory() throws IOException {
+    void restoredFilesBelongToDirectoryOwner() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: only root gives files to others");
         int nobody = 65534;
         Files.createDirectory(storage);
         Files.setAttribute(storage, "unix:uid", nobody);
 
-        BackupRestorer.alone(file, storage, N1).run();
+        BackupRestorer.forStandaloneNode(file, storage, N1).run();
 
-        try (Stream<Path> all = Files.walk(storage)) {
-            assertThat(all)
+        try (Stream<Path> paths = Files.walk(storage)) {
+            assertThat(paths)
                     .hasSizeGreaterThan(5)
                     .allSatisfy(each -> assertThat(Files.getAttribute(each, "unix:uid"))
                             .as(each.toString())
@@ -246,73 +246,73 @@ class BackupRestorerTest {
     }
 
     @Test
-    void leavesNothingBehindWhenItFails() throws IOException {
-        BackupRestorer restore = BackupRestorer.among(file, storage, "n1", BOTH);
+    void failedRestoreCleansUpAndCanBeRetried() throws IOException {
+        BackupRestorer restorer = BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS);
         Files.delete(file);
 
-        assertThatThrownBy(restore::run).isInstanceOf(IOException.class);
+        assertThatThrownBy(restorer::run).isInstanceOf(IOException.class);
 
-        try (Stream<Path> all = Files.list(storage)) {
-            assertThat(all.map(each -> each.getFileName().toString())).containsExactly("lock");
+        try (Stream<Path> paths = Files.list(storage)) {
+            assertThat(paths.map(each -> each.getFileName().toString())).containsExactly("lock");
         }
         Backups.write(3, file);
-        restore.run();
-        assertThat(identity(storage).node()).isEqualTo("n1");
+        restorer.run();
+        assertThat(readIdentity(storage).node()).isEqualTo("n1");
     }
 
     @Test
-    void refusesADamagedBackup() throws IOException {
+    void rejectsCorruptBackup() throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;
         Files.write(file, bytes);
 
-        assertThatThrownBy(() -> BackupRestorer.among(file, storage, "n1", BOTH))
-                .isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS))
+                .isInstanceOf(CorruptBackupException.class);
         assertThat(storage).doesNotExist();
     }
 
     @Test
-    void refusesABackupWhoseRecordsDoNotMatchItsHeader() throws IOException {
-        BackupManifest honest = BackupFile.inspect(file).manifest();
+    void rejectsBackupWhoseRecordsDoNotMatchManifest() throws IOException {
+        BackupManifest original = BackupFile.inspect(file).manifest();
         Backups.write(
-                Backups.stored(3),
+                Backups.randomState(3),
                 file,
                 new BackupManifest(
-                        honest.clusterId(),
+                        original.clusterId(),
                         "n1",
-                        honest.position(),
-                        honest.groups() + 1,
-                        honest.series(),
+                        original.position(),
+                        original.groups() + 1,
+                        original.series(),
                         Instant.EPOCH,
                         "test",
                         1,
                         List.of()));
 
-        assertThat(BackupFile.inspect(file).manifest().groups()).isEqualTo(honest.groups() + 1);
+        assertThat(BackupFile.inspect(file).manifest().groups()).isEqualTo(original.groups() + 1);
         assertThatThrownBy(() -> BackupFile.verify(file))
                 .isInstanceOf(CorruptStoreException.class)
-                .hasMessageContaining("the number of groups of the backup is " + (honest.groups() + 1));
+                .hasMessageContaining("the number of groups of the backup is " + (original.groups() + 1));
     }
 
     /** Reads the snapshot in the restored directory, which must be at the log position of the backup. */
-    private StateView load(BackupRestorer restore, StateView stored) throws IOException {
+    private StateView loadRestoredState(BackupRestorer restorer, StateView stored) throws IOException {
         long index = stored.position().appliedIndex();
         Path snapshot = storage.resolve("raft")
-                .resolve(restore.clusterId().toString())
+                .resolve(restorer.clusterId().toString())
                 .resolve("sm/snapshot." + Backups.TERM + "_" + index);
         Path copy = directory.resolve("copy");
-        WorkingCopy.make(Optional.of(snapshot), copy);
-        try (GroupStore store = GroupStore.open(copy, restore.clusterId().toString())) {
-            GroupStore.Content content = store.load();
+        WorkingCopy.create(Optional.of(snapshot), copy);
+        try (GroupStore store = GroupStore.open(copy, restorer.clusterId().toString())) {
+            GroupStore.LoadedState content = store.load();
             assertThat(content.appliedTerm()).isEqualTo(Backups.TERM);
-            assertThat(content.groups().position().appliedIndex()).isEqualTo(index);
-            return content.groups();
+            assertThat(content.view().position().appliedIndex()).isEqualTo(index);
+            return content.view();
         }
     }
 
-    private static DataDirectory.Identity identity(Path storage) throws IOException {
+    private static DataDirectory.Identity readIdentity(Path storage) throws IOException {
         try (DataDirectory opened = DataDirectory.open(storage)) {
-            return opened.identity().orElseThrow();
+            return opened.readIdentity().orElseThrow();
         }
     }
 }

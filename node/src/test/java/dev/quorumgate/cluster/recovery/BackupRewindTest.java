@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
@@ -14,7 +14,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.StoreLoader;
@@ -53,120 +53,120 @@ class BackupRewindTest {
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11})
-    void equalsTheStateOfTheSameLogAtTheTrueTime(int seed) throws IOException {
+    void rewoundStateEqualsLogReplayedAtCorrectTime(int seed) throws IOException {
         List<Batch> log = switch (seed % 3) {
-            case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
-            case 1 -> new RandomExports(seed, true).batches(150);
-            default -> new RandomRunLog(seed).batches(200);
+            case 0 -> new RandomLog(seed, 30).generateWithRestores(80);
+            case 1 -> new RandomExports(seed, true).generateBatches(150);
+            default -> new RandomRunLog(seed).generateBatches(200);
         };
         Instant now = Instant.EPOCH
                 .plusNanos(log.get(log.size() - 1).proposedAtNanos())
                 .plus(Duration.ofDays(400));
 
         StateView rewound =
-                rewound(replayed(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
+                backUpAndRewind(replayAt(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
 
         assertThat(Instant.EPOCH.plusNanos(rewound.position().timeNanos())).isBetween(now.minusSeconds(1), now);
-        assertSame(rewound, replayed(log, rewound.position().timeNanos()), "Open\\[id=-?\\d+");
+        assertSameState(rewound, replayAt(log, rewound.position().timeNanos()), "Open\\[id=-?\\d+");
     }
 
     @Test
-    void keepsTotalsLevelsAndAgesAsIfTheClockHadBeenRight() throws IOException {
-        StateView rewound = rewound(sceneAt(FUTURE), NOW);
+    void rewindPreservesTotalsGaugesAndAges() throws IOException {
+        StateView rewound = backUpAndRewind(buildStateAt(FUTURE), NOW);
 
-        assertSame(rewound, sceneAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
+        assertSameState(rewound, buildStateAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
     }
 
     @Test
-    void aFailureStaysLaterThanThePushBeforeIt() throws IOException {
-        try (JobScene scene = new JobScene(TestServer.with())) {
-            push(scene.at(FUTURE), "other", "# TYPE m gauge\nm 1\n");
-            push(scene.at(FUTURE), "etl", "a 1\n");
-            push(scene.at(FUTURE.plusSeconds(1)), "etl", "# TYPE m counter\nm 1\n");
+    void rewindKeepsFailureTimeAfterPrecedingPushTime() throws IOException {
+        try (JobFixture scene = new JobFixture(TestServer.builder())) {
+            push(scene.atTime(FUTURE), "other", "# TYPE m gauge\nm 1\n");
+            push(scene.atTime(FUTURE), "etl", "a 1\n");
+            push(scene.atTime(FUTURE.plusSeconds(1)), "etl", "# TYPE m counter\nm 1\n");
 
             Group group = Objects.requireNonNull(
-                    rewound(scene.server.log.latest(), NOW).byKey().get(GroupingKey.ofJob("etl")));
+                    backUpAndRewind(scene.server.log.latestView(), NOW).byKey().get(GroupingKey.ofJob("etl")));
 
             assertThat(group.failure().timeNanos()).isGreaterThan(group.pushTimeNanos());
         }
     }
 
     @Test
-    void theJumpIsPartOfNoDurationPauseOrDeadline() throws IOException {
-        try (JobScene scene = new JobScene(TestServer.with())) {
+    void excludesClockJumpFromRunDurationsIntervalsAndDeadlines() throws IOException {
+        try (JobFixture scene = new JobFixture(TestServer.builder())) {
             for (String ping : List.of("ended/0", "ended/start", "open/start")) {
-                scene.at(NOW.minusSeconds(600)).get("/ping/job/" + ping);
+                scene.atTime(NOW.minusSeconds(600)).get("/ping/job/" + ping);
             }
-            scene.at(FUTURE).get("/ping/job/ended/0");
-            StateView ahead = scene.server.log.latest();
+            scene.atTime(FUTURE).get("/ping/job/ended/0");
+            StateView ahead = scene.server.log.latestView();
 
-            StateView rewound = rewound(ahead, NOW);
+            StateView rewound = backUpAndRewind(ahead, NOW);
 
             Group ended = Objects.requireNonNull(rewound.byKey().get(GroupingKey.ofJob("ended")));
-            assertThat(ended.pace().longestPauseSeconds()).isEqualTo(600);
-            assertThat(ended.runs().pings().last().orElseThrow().duration()).isEmpty();
-            assertThat(rewound.history().ledgers().of("ended").longestSeconds()).isZero();
-            assertThat(rewound.history().ledgers().of("open"))
-                    .isEqualTo(ahead.history().ledgers().of("open"));
+            assertThat(ended.runIntervals().longestGapSeconds()).isEqualTo(600);
+            assertThat(ended.runs().pings().lastFinishedRun().orElseThrow().duration()).isEmpty();
+            assertThat(rewound.history().runCounters().forJob("ended").longestSeconds()).isZero();
+            assertThat(rewound.history().runCounters().forJob("open"))
+                    .isEqualTo(ahead.history().runCounters().forJob("open"));
         }
     }
 
-    private static void assertSame(StateView actual, StateView expected, String ignored) {
-        Function<StateView, List<String>> lines = view -> Views.dump(view).stream()
-                .map(line -> line.replaceAll("stateHash=-?\\d+|" + ignored, ""))
+    private static void assertSameState(StateView actual, StateView expected, String ignoredPattern) {
+        Function<StateView, List<String>> lines = view -> TestStateViews.dump(view).stream()
+                .map(line -> line.replaceAll("stateHash=-?\\d+|" + ignoredPattern, ""))
                 .toList();
         assertThat(lines.apply(actual)).containsExactlyElementsOf(lines.apply(expected));
     }
 
-    private static StateView sceneAt(Instant time) throws IOException {
-        try (JobScene scene = new JobScene(TestServer.with())) {
-            push(scene.at(NOW.minusSeconds(60)), "earlier", "a 1\n");
-            TestServer server = scene.at(time);
+    private static StateView buildStateAt(Instant time) throws IOException {
+        try (JobFixture scene = new JobFixture(TestServer.builder())) {
+            push(scene.atTime(NOW.minusSeconds(60)), "earlier", "a 1\n");
+            TestServer server = scene.atTime(time);
             push(server, "before-the-rules", "a 1\n");
-            server.rules("rules: [{match: '{}', aggregate: true, gauges: sum, expire_after: 1h, expected_every: 1h}]");
+            server.applyRules("rules: [{match: '{}', aggregate: true, gauges: sum, expire_after: 1h, expected_every: 1h}]");
             push(server, "sums", "# TYPE c counter\nc 1\n");
-            var level = TestExports.gauge("level", 5);
-            assertThat(server.ask(
+            var gauge = TestExports.gauge("level", 5);
+            assertThat(server.request(
                                     "POST",
                                     "/v1/metrics",
                                     TestExports.request(TestExports.resource(
-                                                    "service.name=otlp service.instance.id=a", level))
+                                                    "service.name=otlp service.instance.id=a", gauge))
                                             .toByteArray(),
                                     "Content-Type: application/x-protobuf")
                             .status())
                     .isEqualTo(200);
             assertThat(server.get("/ping/job/running/start").status()).isEqualTo(200);
             assertThat(server.get("/ping/job/done/0").status()).isEqualTo(200);
-            return server.log.latest();
+            return server.log.latestView();
         }
     }
 
     private static void push(TestServer server, String job, String body) throws IOException {
-        server.ask("PUT", "/metrics/job/" + job, body.getBytes(StandardCharsets.UTF_8));
+        server.request("PUT", "/metrics/job/" + job, body.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Replays the log with cluster time frozen at {@code timeNanos} by an initial empty entry. */
-    private static StateView replayed(List<Batch> log, long timeNanos) {
+    private static StateView replayAt(List<Batch> log, long timeNanos) {
         StateView groups = CommandExecutor.apply(
                         StateView.EMPTY,
                         new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
                 .next()
-                .at(-1);
+                .withAppliedIndex(-1);
         for (Batch batch : log) {
             groups = CommandExecutor.apply(groups, batch).next();
         }
         return groups;
     }
 
-    private StateView rewound(StateView groups, Instant now) throws IOException {
+    private StateView backUpAndRewind(StateView groups, Instant now) throws IOException {
         Path file = temp.resolve("ahead.qgb");
         Backups.write(groups, file);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new BackupRewind(file, now).writeTo(out);
         try (BackupReader reader = BackupReader.open(new ByteArrayInputStream(out.toByteArray()))) {
-            GroupStore.Content content = StoreLoader.load("rewound", Backups.CLUSTER, new BackupFile.Cursor(reader));
-            BackupFile.requireAsPromised(reader.manifest(), content);
-            return content.groups();
+            GroupStore.LoadedState content = StoreLoader.load("rewound", Backups.CLUSTER, new BackupFile.Cursor(reader));
+            BackupFile.requireMatchesManifest(reader.manifest(), content);
+            return content.view();
         }
     }
 }

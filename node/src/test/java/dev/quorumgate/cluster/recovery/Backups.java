@@ -25,61 +25,61 @@ final class Backups {
     private Backups() {}
 
     /** Returns the state that results from applying the random log for {@code seed}. */
-    static StateView stored(int seed) {
-        StateView groups = StateView.EMPTY;
-        for (Batch batch : log(seed)) {
-            groups = CommandExecutor.apply(groups, batch).next();
+    static StateView randomState(int seed) {
+        StateView view = StateView.EMPTY;
+        for (Batch batch : randomLog(seed)) {
+            view = CommandExecutor.apply(view, batch).next();
         }
-        return groups;
+        return view;
     }
 
-    static List<Batch> log(int seed) {
-        return new RandomLog(seed, 20).batchesWithHistory(80);
+    static List<Batch> randomLog(int seed) {
+        return new RandomLog(seed, 20).generateWithRestores(80);
     }
 
     /** Writes a backup of the random state for {@code seed}. */
     static void write(int seed, Path file) throws IOException {
-        write(stored(seed), file);
+        write(randomState(seed), file);
     }
 
-    static void write(StateView groups, Path file) throws IOException {
+    static void write(StateView view, Path file) throws IOException {
         write(
-                groups,
+                view,
                 file,
                 new BackupManifest(
                         CLUSTER,
                         "n1",
                         new BackupManifest.Position(
                                 TERM,
-                                groups.position().appliedIndex(),
-                                groups.position().sequence(),
-                                groups.position().timeNanos(),
-                                groups.position().stateHash()),
-                        groups.byKey().size(),
-                        groups.seriesCount(),
-                        Instant.EPOCH.plusNanos(groups.position().timeNanos()),
+                                view.position().appliedIndex(),
+                                view.position().sequence(),
+                                view.position().timeNanos(),
+                                view.position().stateHash()),
+                        view.byKey().size(),
+                        view.seriesCount(),
+                        Instant.EPOCH.plusNanos(view.position().timeNanos()),
                         "test",
                         1,
                         List.of()));
     }
 
     /** Writes a backup of the state with the given manifest, which may deliberately contradict the content. */
-    static void write(StateView groups, Path file, BackupManifest manifest) throws IOException {
-        Path scratch = Files.createTempDirectory(file.getParent(), "scratch");
-        Path checkpoint = scratch.resolve("checkpoint");
-        try (GroupStore store = GroupStore.open(scratch.resolve("live"), CLUSTER)) {
+    static void write(StateView view, Path file, BackupManifest manifest) throws IOException {
+        Path tempDirectory = Files.createTempDirectory(file.getParent(), "scratch");
+        Path checkpoint = tempDirectory.resolve("checkpoint");
+        try (GroupStore store = GroupStore.open(tempDirectory.resolve("live"), CLUSTER)) {
             store.load();
-            store.checkpoint(groups, TERM, checkpoint);
+            store.checkpoint(view, TERM, checkpoint);
         }
-        WorkingCopy.make(Optional.of(checkpoint), scratch.resolve("copy"));
+        WorkingCopy.create(Optional.of(checkpoint), tempDirectory.resolve("copy"));
         try (OutputStream out = Files.newOutputStream(file);
-                ReadOnlyStore store = ReadOnlyStore.open(scratch.resolve("copy"), checkpoint)) {
+                ReadOnlyStore store = ReadOnlyStore.open(tempDirectory.resolve("copy"), checkpoint)) {
             BackupWriter writer = new BackupWriter(out, manifest);
             while (store.next()) {
-                writer.record(store.key(), store.value());
+                writer.addRecord(store.key(), store.value());
             }
             writer.finish();
         }
-        WorkingCopy.delete(scratch);
+        WorkingCopy.deleteRecursively(tempDirectory);
     }
 }

@@ -20,7 +20,7 @@ class PreviousBackupsTest {
     @TempDir
     Path temp;
 
-    static List<Path> versions() throws IOException {
+    static List<Path> recordedVersions() throws IOException {
         try (Stream<Path> directories = Files.list(FORMATS)) {
             return directories
                     .filter(directory -> Files.exists(directory.resolve("backup.qgb")))
@@ -30,14 +30,14 @@ class PreviousBackupsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("versions")
-    void restoresABackupUnchanged(Path version) throws IOException {
-        BackupRestorer restore = BackupRestorer.alone(
+    @MethodSource("recordedVersions")
+    void restoresOldBackupWithRecordedDataHash(Path version) throws IOException {
+        BackupRestorer restorer = BackupRestorer.forStandaloneNode(
                 version.resolve("backup.qgb"), temp.resolve("data"), new Member("n1", "127.0.0.1", 1, 2));
 
-        restore.run(); // also reads back the restored data
+        restorer.run(); // also reads back the restored data
 
-        assertThat(HexFormat.of().toHexDigits(restore.facts().hash()))
+        assertThat(HexFormat.of().toHexDigits(restorer.backupMetadata().stateHash()))
                 .isEqualTo(Files.readString(version.resolve("data-hash.txt")).strip());
     }
 }

@@ -10,8 +10,8 @@ import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.TestNode;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
-import dev.quorumgate.storage.backup.DamagedBackupException;
+import dev.quorumgate.state.view.TestStateViews;
+import dev.quorumgate.storage.backup.CorruptBackupException;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -43,114 +43,114 @@ class RecoveryTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
     private static final Member MEMBER = new Member("n1", "127.0.0.1", 1, 2);
-    private static final String LIST = "n1=127.0.0.1:1:2,n2=127.0.0.1:3:4";
+    private static final String MEMBER_LIST = "n1=127.0.0.1:1:2,n2=127.0.0.1:3:4";
 
     @TempDir
     Path directory;
 
     private Path data;
-    private StateView last = StateView.EMPTY;
+    private StateView finalState = StateView.EMPTY;
 
     @BeforeEach
-    void leaveADirectory() throws Exception {
+    void createCrashedNodeDirectory() throws Exception {
         data = directory.resolve("data");
         try (TestNode node = TestNode.start(directory.resolve("running"), CLUSTER, 20)) {
-            node.fill(1, 40);
+            node.appendRandomCommands(1, 40);
             await().until(() -> node.snapshotIndex() > 20);
-            node.fill(2, 5);
-            last = node.read();
-            node.copyTo(data);
+            node.appendRandomCommands(2, 5);
+            finalState = node.read();
+            node.copyDataDirectory(data);
         }
-        mark(data, CLUSTER.toString());
+        writeIdentity(data, CLUSTER.toString());
     }
 
     @Test
-    void plansWithAllAvailableDirectories() throws Exception {
+    void planIncludesSnapshotAndSubsequentLog() throws Exception {
         RecoveryPlan plan = plan();
 
-        assertThat(plan.last().index()).isEqualTo(last.position().appliedIndex());
-        assertThat(plan.best().contents()).isEqualTo(DirectorySummary.Contents.of(last));
-        assertThat(plan.best().damage()).isEmpty();
-        assertThat(plan.best().snapshotIndex().orElseThrow())
+        assertThat(plan.lastEntry().index()).isEqualTo(finalState.position().appliedIndex());
+        assertThat(plan.bestDirectory().contents()).isEqualTo(DirectorySummary.Contents.of(finalState));
+        assertThat(plan.bestDirectory().problems()).isEmpty();
+        assertThat(plan.bestDirectory().snapshotIndex().orElseThrow())
                 .isPositive()
-                .isLessThan(plan.last().index());
-        assertThat(plan.best().term()).hasValue(plan.last().term());
+                .isLessThan(plan.lastEntry().index());
+        assertThat(plan.bestDirectory().term()).hasValue(plan.lastEntry().term());
         assertThat(plan.configuration().voters())
                 .singleElement()
                 .satisfies(voter -> assertThat(voter.name()).isEqualTo("n1"));
-        assertThat(plan.isMajorityHere()).isTrue();
+        assertThat(plan.hasStartableQuorum()).isTrue();
     }
 
     @Test
-    void planningChangesNothing() throws Exception {
-        Map<String, Long> before = files(data.resolve("raft"));
+    void planningLeavesRaftFilesUnchanged() throws Exception {
+        Map<String, Long> before = fileSizes(data.resolve("raft"));
 
         plan();
 
-        assertThat(files(data.resolve("raft"))).isEqualTo(before);
+        assertThat(fileSizes(data.resolve("raft"))).isEqualTo(before);
     }
 
     @Test
-    void followsThePlan() throws Exception {
-        Map<String, Long> before = files(data.resolve("raft"));
-        Recovery.Done done = recover();
+    void recoversStateIntoNewClusterAndKeepsOldDirectory() throws Exception {
+        Map<String, Long> before = fileSizes(data.resolve("raft"));
+        Recovery.Result result = recover();
 
-        assertThat(done.copy()).isEqualTo(directory.resolve("data.before-recovery-20260102T030405Z"));
-        assertThat(files(done.copy().resolve("raft"))).isEqualTo(before);
-        BackupFile.Facts facts = BackupFile.verify(directory.resolve("data.recovered.qgb"));
-        assertThat(facts.hash()).isEqualTo(last.position().comparableHash());
-        assertThat(facts.manifest().position().index())
-                .isEqualTo(last.position().appliedIndex());
-        assertThat(done.restore().clusterId()).isNotEqualTo(CLUSTER);
-        try (TestNode again = TestNode.start(data, done.restore().clusterId(), 20_000)) {
-            assertThat(withoutIndex(again.read())).isEqualTo(withoutIndex(last));
-            again.fill(3, 3);
+        assertThat(result.archivePath()).isEqualTo(directory.resolve("data.before-recovery-20260102T030405Z"));
+        assertThat(fileSizes(result.archivePath().resolve("raft"))).isEqualTo(before);
+        BackupFile.Metadata summary = BackupFile.verify(directory.resolve("data.recovered.qgb"));
+        assertThat(summary.stateHash()).isEqualTo(finalState.position().comparableHash());
+        assertThat(summary.manifest().position().index())
+                .isEqualTo(finalState.position().appliedIndex());
+        assertThat(result.restorer().clusterId()).isNotEqualTo(CLUSTER);
+        try (TestNode restarted = TestNode.start(data, result.restorer().clusterId(), 20_000)) {
+            assertThat(dumpWithoutIndex(restarted.read())).isEqualTo(dumpWithoutIndex(finalState));
+            restarted.appendRandomCommands(3, 3);
         }
     }
 
     @Test
-    void cannotBeAppliedTwice() throws Exception {
+    void rejectsSecondRecoveryOfSameDirectory() throws Exception {
         recover();
-        Map<String, Long> recovered = files(data.resolve("raft"));
+        Map<String, Long> recovered = fileSizes(data.resolve("raft"));
 
         assertThatThrownBy(this::recover)
                 .isInstanceOf(RefusedForSafetyException.class)
                 .hasMessageContaining("was recovered before: there is '" + directory.resolve("data.before-recovery-"));
-        assertThat(files(data.resolve("raft"))).isEqualTo(recovered);
+        assertThat(fileSizes(data.resolve("raft"))).isEqualTo(recovered);
     }
 
     @Test
-    void keepsTheDirectoryInPlaceWhenItFails() throws Exception {
-        Map<String, Long> before = files(data.resolve("raft"));
+    void failedRecoveryLeavesDataDirectoryUnchanged() throws Exception {
+        Map<String, Long> before = fileSizes(data.resolve("raft"));
 
         assertThatThrownBy(() -> recover(file -> Files.writeString(file, "no backup any more")))
-                .isInstanceOf(DamagedBackupException.class);
+                .isInstanceOf(CorruptBackupException.class);
 
-        assertThat(files(data.resolve("raft"))).isEqualTo(before);
-        assertThat(beside()).containsExactly("data", "running");
-        assertThat(recover().copy()).isDirectory();
+        assertThat(fileSizes(data.resolve("raft"))).isEqualTo(before);
+        assertThat(listParentDirectory()).containsExactly("data", "running");
+        assertThat(recover().archivePath()).isDirectory();
     }
 
     @Tag("long")
     @Test
-    void replacesTheFilesOfAKilledRun() throws Exception {
+    void replacesLeftoverFilesOfInterruptedRecovery() throws Exception {
         Files.writeString(directory.resolve("data.recovered.qgb.part"), "half");
         Files.writeString(directory.resolve("data.recovered.qgb"), "of another time");
         Files.createDirectories(directory.resolve("data.recovering/raft/half"));
 
-        Recovery.Done done = recover();
+        Recovery.Result result = recover();
 
-        assertThat(BackupFile.verify(done.file()).hash())
-                .isEqualTo(last.position().comparableHash());
-        assertThat(beside())
+        assertThat(BackupFile.verify(result.backupFile()).stateHash())
+                .isEqualTo(finalState.position().comparableHash());
+        assertThat(listParentDirectory())
                 .containsExactly("data", "data.before-recovery-20260102T030405Z", "data.recovered.qgb", "running");
     }
 
     @Tag("long")
     @Test
-    void reportsWhereAKilledRunMovedTheDirectory() throws Exception {
-        Path copy = recover().copy();
-        WorkingCopy.delete(data);
+    void reportsWhereInterruptedRecoveryMovedDirectory() throws Exception {
+        Path copy = recover().archivePath();
+        WorkingCopy.deleteRecursively(data);
 
         assertThatThrownBy(this::plan)
                 .hasMessage("there is no data directory '" + data + "', but '" + copy
@@ -160,12 +160,12 @@ class RecoveryTest {
     }
 
     @Test
-    void movesTheTargetOfALink() throws Exception {
+    void recoversSymlinkTargetAndKeepsSymlink() throws Exception {
         Path link = Files.createSymbolicLink(directory.resolve("link"), data);
 
-        try (RecoverySources survivors = RecoverySources.take(List.of(link))) {
-            new Recovery(survivors.plan(), "test", NOW)
-                    .apply((file, storage) -> BackupRestorer.alone(file, storage, MEMBER));
+        try (RecoverySources sources = RecoverySources.lock(List.of(link))) {
+            new Recovery(sources.createPlan(), "test", NOW)
+                    .apply((file, storage) -> BackupRestorer.forStandaloneNode(file, storage, MEMBER));
         }
 
         assertThat(link).isSymbolicLink();
@@ -173,56 +173,56 @@ class RecoveryTest {
         assertThat(link.resolve("identity")).exists();
     }
 
-    /** {@code BadDayTest} covers the full recovery of a data directory that is the root of a volume. */
+    /** {@code VolumeLossTest} covers the full recovery of a data directory that is the root of a volume. */
     @Test
-    void keepsTheOldContentOfAVolumeInsideIt() throws Exception {
+    void keepsOldDataInsideDirectoryThatIsMountPoint() throws Exception {
         Path root = Path.of("/dev/shm");
         assumeTrue(Files.isDirectory(root));
 
-        assertThat(new DirectorySwap(root, NOW).copy()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
+        assertThat(new DirectorySwap(root, NOW).archivePath()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
     }
 
     @Test
-    void doesNotCountADirectoryThatWasNeverUsed() throws Exception {
+    void unusedDirectoryDoesNotCountTowardQuorum() throws Exception {
         try (DataDirectory opened = DataDirectory.open(data)) {
-            opened.mark(DataDirectory.Identity.fresh("n1", CLUSTER.toString(), "i2", ""));
+            opened.writeIdentity(DataDirectory.Identity.forBootstrap("n1", CLUSTER.toString(), "i2", ""));
         }
 
         RecoveryPlan plan = plan();
 
-        assertThat(plan.isMajorityHere()).isFalse();
-        assertThat(plan.best().damage())
+        assertThat(plan.hasStartableQuorum()).isFalse();
+        assertThat(plan.bestDirectory().problems())
                 .singleElement()
                 .asString()
                 .contains("never participated in the cluster with this directory");
     }
 
     @Test
-    void doesNotCountADirectoryWithoutItsVote() throws Exception {
-        Files.delete(under(data, "/current/raft-meta").get(0));
+    void directoryWithoutVoteFileDoesNotCountTowardQuorum() throws Exception {
+        Files.delete(findPaths(data, "/current/raft-meta").get(0));
 
         RecoveryPlan plan = plan();
 
-        assertThat(plan.isMajorityHere()).isFalse();
-        assertThat(plan.best().damage()).singleElement().asString().contains("raft-meta");
+        assertThat(plan.hasStartableQuorum()).isFalse();
+        assertThat(plan.bestDirectory().problems()).singleElement().asString().contains("raft-meta");
     }
 
     @Test
-    void refusesToBuildAClusterFromNothing() throws Exception {
-        WorkingCopy.delete(data.resolve("raft"));
+    void rejectsDirectoryWithoutSnapshotOrLog() throws Exception {
+        WorkingCopy.deleteRecursively(data.resolve("raft"));
         Files.createDirectories(data.resolve("raft"));
 
-        assertThat(plan().holdsAllAcknowledged()).isFalse();
+        assertThat(plan().hasAllAcknowledgedEntries()).isFalse();
         assertThatThrownBy(this::recover)
                 .isInstanceOf(RefusedForSafetyException.class)
                 .hasMessageContaining("'" + data + "' has no data for a new cluster");
-        assertThat(beside()).containsExactly("data", "running");
+        assertThat(listParentDirectory()).containsExactly("data", "running");
     }
 
     /** An unreadable snapshot may be intact, so falling back to an older snapshot could lose data. */
     @Test
-    void makesNoPlanWhenASnapshotIsUnreadableButNotDamaged() throws Exception {
-        List<Path> manifests = under(data, "/sm/snapshot\\.\\d+_\\d+/MANIFEST-\\d+");
+    void planningFailsIfSnapshotIsUnreadableButNotCorrupt() throws Exception {
+        List<Path> manifests = findPaths(data, "/sm/snapshot\\.\\d+_\\d+/MANIFEST-\\d+");
         Path newest = manifests.get(manifests.size() - 1);
         Files.delete(newest);
         Files.createSymbolicLink(newest, newest); // unreadable even for root
@@ -234,51 +234,51 @@ class RecoveryTest {
     }
 
     @Test
-    void stopsReadingWhereTheTermDecreases() throws Exception {
-        List<Path> snapshots = under(data, "/sm/snapshot\\.\\d+_\\d+");
+    void replayStopsWhereTermDecreases() throws Exception {
+        List<Path> snapshots = findPaths(data, "/sm/snapshot\\.\\d+_\\d+");
         Path newest = snapshots.get(snapshots.size() - 1);
         String index = newest.toString().replaceAll(".*_", "");
         Files.move(newest, newest.resolveSibling("snapshot.99_" + index));
 
         RecoveryPlan plan = plan();
 
-        assertThat(plan.last()).isEqualTo(new LogPosition(99, Long.parseLong(index)));
-        assertThat(plan.best().damage()).singleElement().asString().contains("the previous entry has term 99");
+        assertThat(plan.lastEntry()).isEqualTo(new LogPosition(99, Long.parseLong(index)));
+        assertThat(plan.bestDirectory().problems()).singleElement().asString().contains("the previous entry has term 99");
     }
 
     @Test
-    void anIncompleteLastEntryIsNoDamage() throws Exception {
-        Path open = under(data, "/current/log_inprogress_\\d+").get(0);
-        long end = endOfEntries(open);
-        try (RandomAccessFile file = new RandomAccessFile(open.toFile(), "rw")) {
+    void incompleteLastEntryIsNotReportedAsCorruption() throws Exception {
+        Path openSegment = findPaths(data, "/current/log_inprogress_\\d+").get(0);
+        long end = endOfEntries(openSegment);
+        try (RandomAccessFile file = new RandomAccessFile(openSegment.toFile(), "rw")) {
             file.setLength(end - 2);
         }
-        Files.delete(under(data, "/applied").get(0)); // an unfinished entry was never applied
+        Files.delete(findPaths(data, "/applied").get(0)); // an unfinished entry was never applied
 
-        Replayed cut = replayed();
+        ReplayResult truncated = replayLog();
 
-        assertThat(cut.index).isEqualTo(last.position().appliedIndex() - 1);
-        assertThat(cut.damage).isEmpty();
-        assertThat(open).hasSize(end - 2);
+        assertThat(truncated.index).isEqualTo(finalState.position().appliedIndex() - 1);
+        assertThat(truncated.damage).isEmpty();
+        assertThat(openSegment).hasSize(end - 2);
     }
 
     /** Protects an operator who tries to recover nodes that only need a restart. */
     @Test
-    void refusesWithAMajorityPresentUnlessTheClusterIsNamed() {
+    void requiresForceWithClusterIdIfQuorumIsAvailable() {
         String directoryName = data.toString();
-        StringWriter words = new StringWriter();
+        StringWriter output = new StringWriter();
 
-        assertThat(run(words, "recover", "apply", directoryName, "--yes")).isEqualTo(6);
-        assertThat(words.toString())
+        assertThat(runCli(output, "recover", "apply", directoryName, "--yes")).isEqualTo(6);
+        assertThat(output.toString())
                 .contains("a majority of the voters; start these nodes again", "--force " + CLUSTER);
-        assertThat(run(words, "recover", "apply", directoryName, "--yes", "--force", "another"))
+        assertThat(runCli(output, "recover", "apply", directoryName, "--yes", "--force", "another"))
                 .isEqualTo(2);
-        assertThat(run(words, "recover", "apply", directoryName, "--node", "n7"))
+        assertThat(runCli(output, "recover", "apply", directoryName, "--node", "n7"))
                 .isEqualTo(2);
         assertThat(data.resolveSibling("data.recovered.qgb")).doesNotExist();
 
-        assertThat(run(
-                        words,
+        assertThat(runCli(
+                        output,
                         "recover",
                         "apply",
                         directoryName,
@@ -286,21 +286,21 @@ class RecoveryTest {
                         "--force",
                         CLUSTER.toString(),
                         "--members",
-                        LIST))
+                        MEMBER_LIST))
                 .isZero();
-        assertThat(words.toString())
-                .contains("n2    quorumgate backup restore FILE --storage.path=DIR --node=n2 --members=" + LIST + "\n");
+        assertThat(output.toString())
+                .contains("n2    quorumgate backup restore FILE --storage.path=DIR --node=n2 --members=" + MEMBER_LIST + "\n");
     }
 
-    private static int run(StringWriter words, String... arguments) {
-        PrintWriter out = new PrintWriter(words);
+    private static int runCli(StringWriter output, String... arguments) {
+        PrintWriter out = new PrintWriter(output);
         return Cli.run(List.of(arguments), out, out);
     }
 
     @Test
-    void refusesADirectoryInUse() throws Exception {
+    void rejectsDirectoryInUse() throws Exception {
         try (DataDirectory used = DataDirectory.open(data)) {
-            assertThatThrownBy(() -> RecoverySources.take(List.of(used.path())))
+            assertThatThrownBy(() -> RecoverySources.lock(List.of(used.path())))
                     .isInstanceOf(RefusedForSafetyException.class)
                     .hasMessageContaining(
                             "is in use by process " + ProcessHandle.current().pid());
@@ -308,45 +308,45 @@ class RecoveryTest {
     }
 
     @Test
-    void fallsBackToAnOlderSnapshotAndTheLog() throws Exception {
-        List<Path> snapshots = under(data, "/sm/snapshot\\.\\d+_\\d+/\\d+\\.sst");
-        flip(snapshots.get(snapshots.size() - 1), 0.5);
+    void fallsBackToOlderSnapshotIfNewestIsCorrupt() throws Exception {
+        List<Path> snapshots = findPaths(data, "/sm/snapshot\\.\\d+_\\d+/\\d+\\.sst");
+        flipBit(snapshots.get(snapshots.size() - 1), 0.5);
 
         RecoveryPlan plan = plan();
 
-        assertThat(plan.best().damage()).anySatisfy(what -> assertThat(what).contains("is unusable"));
-        assertThat(plan.holdsAllAcknowledged()).isFalse();
+        assertThat(plan.bestDirectory().problems()).anySatisfy(problem -> assertThat(problem).contains("is unusable"));
+        assertThat(plan.hasAllAcknowledgedEntries()).isFalse();
         // The log before the newest snapshot may have been deleted. The plan then ends at the gap, and reports it.
-        assertThat(plan.last().index()).isLessThanOrEqualTo(last.position().appliedIndex());
-        assertThat(plan.last().index() == last.position().appliedIndex()
-                        || plan.best().damage().stream().anyMatch(what -> what.contains("missing")))
+        assertThat(plan.lastEntry().index()).isLessThanOrEqualTo(finalState.position().appliedIndex());
+        assertThat(plan.lastEntry().index() == finalState.position().appliedIndex()
+                        || plan.bestDirectory().problems().stream().anyMatch(problem -> problem.contains("missing")))
                 .isTrue();
     }
 
     @Test
-    void stopsReadingWhereTheLogIsDamaged() throws Exception {
-        Path open = under(data, "/current/log_inprogress_\\d+").get(0);
-        Replayed intact = replayed();
-        long at = endOfEntries(open) - 1;
-        try (RandomAccessFile file = new RandomAccessFile(open.toFile(), "rw")) {
-            file.seek(at - 5);
+    void replayStopsAtCorruptLogEntry() throws Exception {
+        Path openSegment = findPaths(data, "/current/log_inprogress_\\d+").get(0);
+        ReplayResult intact = replayLog();
+        long offset = endOfEntries(openSegment) - 1;
+        try (RandomAccessFile file = new RandomAccessFile(openSegment.toFile(), "rw")) {
+            file.seek(offset - 5);
             int before = file.read();
-            file.seek(at - 5);
+            file.seek(offset - 5);
             file.write(before ^ 1);
         }
 
-        Replayed damaged = replayed();
+        ReplayResult corrupt = replayLog();
 
-        assertThat(damaged.index).isEqualTo(intact.index - 1);
-        assertThat(damaged.damage)
+        assertThat(corrupt.index).isEqualTo(intact.index - 1);
+        assertThat(corrupt.damage)
                 .singleElement()
-                .satisfies(what -> assertThat(what).contains("log segment '" + open + "' is damaged at byte "));
+                .satisfies(problem -> assertThat(problem).contains("log segment '" + openSegment + "' is damaged at byte "));
     }
 
     @Test
-    void readsPastDamageThatTheSnapshotCovers() throws Exception {
-        Replayed intact = replayed();
-        Path segment = under(data, "/current/log_.*").get(0);
+    void ignoresCorruptEntryCoveredBySnapshot() throws Exception {
+        ReplayResult intact = replayLog();
+        Path segment = findPaths(data, "/current/log_.*").get(0);
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
             int inFirstEntry = SegmentedRaftLogFormat.getHeaderLength() + 8;
             file.seek(inFirstEntry);
@@ -355,7 +355,7 @@ class RecoveryTest {
             file.write(before ^ 1);
         }
 
-        assertThat(replayed()).isEqualTo(intact);
+        assertThat(replayLog()).isEqualTo(intact);
     }
 
     /**
@@ -364,85 +364,85 @@ class RecoveryTest {
      */
     private static long endOfEntries(Path segment) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "r")) {
-            long at = file.length() - 1;
-            for (file.seek(at); file.read() == 0; file.seek(at)) {
-                at--;
+            long offset = file.length() - 1;
+            for (file.seek(offset); file.read() == 0; file.seek(offset)) {
+                offset--;
             }
-            return at + 1;
+            return offset + 1;
         }
     }
 
-    private record Replayed(long index, List<String> damage) {}
+    private record ReplayResult(long index, List<String> damage) {}
 
-    private Replayed replayed() throws IOException {
+    private ReplayResult replayLog() throws IOException {
         RecoveryPlan plan = plan();
-        return new Replayed(plan.last().index(), plan.best().damage());
+        return new ReplayResult(plan.lastEntry().index(), plan.bestDirectory().problems());
     }
 
     private RecoveryPlan plan() throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(List.of(data))) {
-            return survivors.plan();
+        try (RecoverySources sources = RecoverySources.lock(List.of(data))) {
+            return sources.createPlan();
         }
     }
 
-    private Recovery.Done recover() throws IOException {
+    private Recovery.Result recover() throws IOException {
         return recover(file -> {});
     }
 
-    private interface Mishap {
-        void happenTo(Path file) throws IOException;
+    private interface FaultInjector {
+        void inject(Path file) throws IOException;
     }
 
-    private Recovery.Done recover(Mishap mishap) throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(List.of(data))) {
-            return new Recovery(survivors.plan(), "test", NOW).apply((file, storage) -> {
-                BackupRestorer restore = BackupRestorer.alone(file, storage, MEMBER);
-                mishap.happenTo(file);
+    private Recovery.Result recover(FaultInjector fault) throws IOException {
+        try (RecoverySources sources = RecoverySources.lock(List.of(data))) {
+            return new Recovery(sources.createPlan(), "test", NOW).apply((file, storage) -> {
+                BackupRestorer restore = BackupRestorer.forStandaloneNode(file, storage, MEMBER);
+                fault.inject(file);
                 return restore;
             });
         }
     }
 
     /** Returns the sorted names of the data directory and its siblings. */
-    private List<String> beside() throws IOException {
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.map(each -> each.getFileName().toString()).sorted().toList();
+    private List<String> listParentDirectory() throws IOException {
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.map(each -> each.getFileName().toString()).sorted().toList();
         }
     }
 
-    private static void mark(Path path, String clusterId) throws IOException {
+    private static void writeIdentity(Path path, String clusterId) throws IOException {
         try (DataDirectory opened = DataDirectory.open(path)) {
-            opened.mark(DataDirectory.Identity.fresh("n1", clusterId, "i1", "").founding());
+            opened.writeIdentity(DataDirectory.Identity.forBootstrap("n1", clusterId, "i1", "").asActiveMember());
         }
     }
 
-    private static List<String> withoutIndex(StateView groups) {
-        List<String> lines = Views.dump(groups);
+    private static List<String> dumpWithoutIndex(StateView groups) {
+        List<String> lines = TestStateViews.dump(groups);
         return lines.subList(1, lines.size());
     }
 
     /** Returns the size of each file below the directory, by relative path. */
-    private static Map<String, Long> files(Path path) throws IOException {
+    private static Map<String, Long> fileSizes(Path path) throws IOException {
         Map<String, Long> sizes = new TreeMap<>();
-        try (Stream<Path> all = Files.walk(path)) {
-            for (Path each : all.filter(Files::isRegularFile).toList()) {
-                sizes.put(path.relativize(each).toString(), Files.size(each));
+        try (Stream<Path> paths = Files.walk(path)) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                sizes.put(path.relativize(file).toString(), Files.size(file));
             }
         }
         return sizes;
     }
 
-    private static List<Path> under(Path path, String pattern) throws IOException {
-        try (Stream<Path> all = Files.walk(path)) {
-            return all.filter(each -> each.toString().matches(".*" + pattern))
+    private static List<Path> findPaths(Path path, String pattern) throws IOException {
+        try (Stream<Path> paths = Files.walk(path)) {
+            return paths.filter(each -> each.toString().matches(".*" + pattern))
                     .sorted()
                     .toList();
         }
     }
 
-    private static void flip(Path file, double place) throws IOException {
+    private static void flipBit(Path file, double fraction) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[(int) (bytes.length * place)] ^= 1;
+        bytes[(int) (bytes.length * fraction)] ^= 1;
         Files.delete(file); // it may be a link
         Files.write(file, bytes);
     }

@@ -22,48 +22,48 @@ class RunningVotersTest {
     private static final List<Member> VOTERS = List.of(voter("n1"), voter("n2"), voter("n3"), voter("n4"), voter("n5"));
 
     @Test
-    void proceedsWhenAllMembersAreSilent() {
-        assertThat(objection("", Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+    void allowsRecoveryIfAllMembersAreUnreachable() {
+        assertThat(rejectionReason("", Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .isEmpty();
     }
 
     @Test
-    void refusesWhileAMajorityAnswersOrFollowsALeader() {
-        assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.ANSWERS, Kind.SILENT))
+    void rejectsRecoveryWhileQuorumRespondsOrHasLeader() {
+        assertThat(rejectionReason("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.ANSWERS, Kind.SILENT))
                 .startsWith("the cluster is running: n1 answers; n2 answers; n4 answers. ");
-        assertThat(objection("n2", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+        assertThat(rejectionReason("n2", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .startsWith("the cluster is running: n1 answers; a majority follows n2. ");
     }
 
     @Test
-    void refusesWhileAMajorityMayBeAlive() {
-        assertThat(objection("", Kind.ANSWERS, Kind.LISTENS, Kind.SILENT, Kind.LISTENS, Kind.SILENT))
+    void rejectsRecoveryWhileQuorumMayBeRunning() {
+        assertThat(rejectionReason("", Kind.ANSWERS, Kind.LISTENS, Kind.SILENT, Kind.LISTENS, Kind.SILENT))
                 .startsWith(
                         "the cluster may be running: n1 answers; n2 is listening, but cannot be queried: why; n4 is listening")
                 .contains("--tls-ca-file");
     }
 
     @Test
-    void countsTheAvailableDirectories() {
-        assertThat(objection("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+    void availableDirectoriesCountTowardQuorum() {
+        assertThat(rejectionReason("", Kind.ANSWERS, Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .startsWith("the nodes that own these directories can restore quorum: n1 answers; n2 answers");
-        assertThat(objection("", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
+        assertThat(rejectionReason("", Kind.ANSWERS, Kind.SILENT, Kind.SILENT, Kind.SILENT, Kind.SILENT))
                 .isEmpty();
     }
 
-    private static String objection(String leader, Kind... kinds) {
+    private static String rejectionReason(String leader, Kind... kinds) {
         List<RunningVoters.Response> responses = new ArrayList<>();
         for (int i = 0; i < kinds.length; i++) {
             responses.add(new RunningVoters.Response(VOTERS.get(i), kinds[i], kinds[i] == Kind.ANSWERS ? "" : "why"));
         }
-        return new RunningVoters(responses, leader).objection(plan()).orElse("");
+        return new RunningVoters(responses, leader).findReasonNotToRecover(planWithOneDirectory()).orElse("");
     }
 
-    private static RecoveryPlan plan() {
+    private static RecoveryPlan planWithOneDirectory() {
         ClusterConfiguration members = new ClusterConfiguration(7, VOTERS, List.of());
-        DirectorySummary survey = new DirectorySummary(
+        DirectorySummary summary = new DirectorySummary(
                 Path.of("data"),
-                DataDirectory.Identity.fresh("n3", "cluster", "i", "").founding(),
+                DataDirectory.Identity.forBootstrap("n3", "cluster", "i", "").asActiveMember(),
                 OptionalLong.of(1),
                 OptionalLong.empty(),
                 new LogPosition(1, 9),
@@ -72,8 +72,8 @@ class RunningVotersTest {
                 List.of(),
                 ApplyFaults.NONE);
         return new RecoveryPlan(
-                List.of(survey),
-                survey,
+                List.of(summary),
+                summary,
                 members,
                 List.of(VOTERS.get(2)),
                 VOTERS.stream().filter(each -> !each.name().equals("n3")).toList());

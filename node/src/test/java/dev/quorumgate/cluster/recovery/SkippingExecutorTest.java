@@ -28,12 +28,12 @@ class SkippingExecutorTest {
     private static final GroupingKey BAD = GroupingKey.ofJob("bad");
 
     @Test
-    void keepsTheOtherCommandsOfEachBatchAndAddsARepeatedBatchOnce() throws Exception {
-        Command ofAlice = new Command.Request(push("bad"), List.of("alice"), Optional.empty());
-        List<Command> commands = List.of(ofAlice, push("sum"), push("sum"), push("bad"), push("sum"));
+    void skipsOnlyFailingCommandsAndAppliesRetriedBatchOnce() throws Exception {
+        Command aliceRequest = new Command.Request(push("bad"), List.of("alice"), Optional.empty());
+        List<Command> commands = List.of(aliceRequest, push("sum"), push("sum"), push("bad"), push("sum"));
         List<Batch.Origin> origins = List.of(new Batch.Origin("n1", 1, 2), new Batch.Origin("n2", 1, 3));
         Batch rules = entry(1, TestRules.set("rules: [{match: 'job=\"sum\"', aggregate: true}]"));
-        SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
+        SkippingExecutor executor = executorFailingWith(SkippingExecutorTest::throwSimulatedBug);
 
         StateView view = executor.apply(
                 StateView.EMPTY,
@@ -45,29 +45,29 @@ class SkippingExecutorTest {
                                 3, 3, commands, LogFormat.NEWEST, OptionalLong.empty(), TableQuota.UNLIMITED, origins),
                         entry(4, push("later"))));
 
-        StateView expected = failingWith(SkippingExecutorTest::bug)
+        StateView expected = executorFailingWith(SkippingExecutorTest::throwSimulatedBug)
                 .apply(
                         StateView.EMPTY,
                         List.of(rules, entry(2, push("other"), push("sum"), push("sum"), push("other"), push("sum"))));
         GroupingKey sum = GroupingKey.ofJob("sum");
-        assertThat(view.digest(sum)).isNotZero().isEqualTo(expected.digest(sum));
+        assertThat(view.groupDigest(sum)).isNotZero().isEqualTo(expected.groupDigest(sum));
         assertThat(view.hasJob("later")).isTrue();
-        ApplyFaults faults = executor.faults(view, Instant.EPOCH);
-        assertThat(faults.remaining()).isEmpty();
+        ApplyFaults faults = executor.collectFaults(view, Instant.EPOCH);
+        assertThat(faults.remainingError()).isEmpty();
         assertThat(faults.skipped()).extracting(SkippedCommand::users).containsExactly(List.of("alice"), List.of());
-        assertThat(faults.skipped()).allSatisfy(each -> {
-            assertThat(each.index()).isEqualTo(2);
-            assertThat(each.time()).isEqualTo(Instant.EPOCH.plusNanos(2));
-            assertThat(each.kind()).isEqualTo("push");
-            assertThat(each.groups()).containsExactly("{job=\"bad\"}");
-            assertThat(each.error()).isEqualTo("java.lang.IllegalStateException: a bug");
+        assertThat(faults.skipped()).allSatisfy(skipped -> {
+            assertThat(skipped.index()).isEqualTo(2);
+            assertThat(skipped.time()).isEqualTo(Instant.EPOCH.plusNanos(2));
+            assertThat(skipped.kind()).isEqualTo("push");
+            assertThat(skipped.groups()).containsExactly("{job=\"bad\"}");
+            assertThat(skipped.error()).isEqualTo("java.lang.IllegalStateException: a bug");
         });
     }
 
     @Test
-    void skipsAPushOfSeveralGroupsAsAWholeAndKeepsLaterSequenceNumbers() throws Exception {
+    void skipsWholeMultiGroupPushAndKeepsSequenceNumbers() throws Exception {
         Batch entry = entry(1, new Command.PushGroups(List.of(push("good"), push("bad"))));
-        SkippingExecutor executor = failingWith(SkippingExecutorTest::bug);
+        SkippingExecutor executor = executorFailingWith(SkippingExecutorTest::throwSimulatedBug);
 
         StateView view = executor.apply(StateView.EMPTY, List.of(entry));
 
@@ -77,18 +77,18 @@ class SkippingExecutorTest {
                         .next()
                         .position()
                         .sequence());
-        assertThat(executor.faults(view, Instant.EPOCH).skipped())
+        assertThat(executor.collectFaults(view, Instant.EPOCH).skipped())
                 .flatExtracting(SkippedCommand::groups)
                 .containsExactly("{job=\"good\"}", "{job=\"bad\"}");
     }
 
     @Test
-    void skipsForAStackOverflowButNotForALackOfMemory() throws Exception {
+    void skipsCommandOnStackOverflowButNotOnOutOfMemory() throws Exception {
         List<Batch> log = List.of(entry(1, push("bad"), push("good")));
-        SkippingExecutor overflowing = failingWith(() -> {
+        SkippingExecutor overflowing = executorFailingWith(() -> {
             throw new StackOverflowError();
         });
-        SkippingExecutor tooSmall = failingWith(() -> {
+        SkippingExecutor tooSmall = executorFailingWith(() -> {
             throw new OutOfMemoryError();
         });
 
@@ -97,7 +97,7 @@ class SkippingExecutorTest {
     }
 
     @Test
-    void skipsNothingForAFailingDisk() {
+    void propagatesDiskFailureInsteadOfSkipping() {
         SkippingExecutor executor = new SkippingExecutor(CommandExecutor::apply, view -> {
             throw new IOException("no space");
         });
@@ -107,37 +107,37 @@ class SkippingExecutorTest {
     }
 
     @Test
-    void keepsTheCommandsOfAnEntryThatFailsBecauseOfItsTime() throws Exception {
-        SkippingExecutor executor = failingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::bug);
+    void keepsCommandsIfEntryTimestampCausesFailure() throws Exception {
+        SkippingExecutor executor = executorFailingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::throwSimulatedBug);
 
         StateView view = executor.apply(StateView.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
 
         assertThat(view.byKey().size()).isEqualTo(2);
-        ApplyFaults faults = executor.faults(view, Instant.EPOCH.plusNanos(3));
+        ApplyFaults faults = executor.collectFaults(view, Instant.EPOCH.plusNanos(3));
         assertThat(faults.skipped()).extracting(SkippedCommand::kind).containsExactly(SkippedCommand.ENTRY_TIME);
-        assertThat(faults.remaining()).isPresent();
+        assertThat(faults.remainingError()).isPresent();
     }
 
     @Test
-    void givesUpIfNoEntryCanBeApplied() {
-        assertThatThrownBy(() -> failingIf(view -> true, SkippingExecutorTest::bug)
+    void failsIfEntryCannotBeAppliedEvenWithoutCommands() {
+        assertThatThrownBy(() -> executorFailingIf(view -> true, SkippingExecutorTest::throwSimulatedBug)
                         .apply(StateView.EMPTY, List.of(entry(1, push("a")))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("log entry 1 cannot be applied, even without its commands");
     }
 
-    private static SkippingExecutor failingWith(Runnable fault) {
-        return failingIf(view -> view.byKey().get(BAD) != null, fault);
+    private static SkippingExecutor executorFailingWith(Runnable fault) {
+        return executorFailingIf(view -> view.byKey().get(BAD) != null, fault);
     }
 
-    private static SkippingExecutor failingIf(Predicate<StateView> isBad, Runnable fault) {
+    private static SkippingExecutor executorFailingIf(Predicate<StateView> isBad, Runnable fault) {
         return new SkippingExecutor(
                 (view, entry) -> {
-                    StateTransition step = CommandExecutor.apply(view, entry);
-                    if (isBad.test(step.next())) {
+                    StateTransition transition = CommandExecutor.apply(view, entry);
+                    if (isBad.test(transition.next())) {
                         fault.run();
                     }
-                    return step;
+                    return transition;
                 },
                 view -> {});
     }
@@ -150,7 +150,7 @@ class SkippingExecutorTest {
         return (Command.Push) TestRules.put(GroupingKey.ofJob(job), "# TYPE runs_total counter\nruns_total 1\n");
     }
 
-    private static void bug() {
+    private static void throwSimulatedBug() {
         throw new IllegalStateException("a bug");
     }
 }

@@ -10,31 +10,31 @@ import org.junit.jupiter.api.Test;
 class MemberReportsTest {
     private static final NodeId N2 = NodeId.of("n2");
 
-    private final TestReports test = new TestReports();
-    private final MemberReports reports = test.table;
+    private final TestReports fixture = new TestReports();
+    private final MemberReports reports = fixture.memberReports;
 
     @Test
-    void theReasonOfAnExitLastsUntilTheMemberIsBack() {
-        answer(SampleReport.of("n2"), 1);
-        reports.exits(N2, "cannot write the log");
-        answer(SampleReport.of("n2"), 1);
-        test.fail("n2");
+    void keepsExitReasonUntilMemberRestarts() {
+        advanceAndRespond(SampleReport.of("n2"), 1);
+        reports.recordExit(N2, "cannot write the log");
+        advanceAndRespond(SampleReport.of("n2"), 1);
+        fixture.recordFailure("n2");
         assertThat(reports.lastProblem(N2)).contains("cannot write the log");
 
-        answer(SampleReport.of("n2"), 1);
+        advanceAndRespond(SampleReport.of("n2"), 1);
         assertThat(reports.lastProblem(N2)).isEmpty();
     }
 
     @Test
-    void anOvertakenResponseDoesNotReplaceANewerOne() {
-        answer(SampleReport.of("n2"), 1);
-        test.answer(SampleReport.of("n2").impaired(), Duration.ofMillis(500));
+    void outOfOrderResponseDoesNotReplaceNewerReport() {
+        advanceAndRespond(SampleReport.of("n2"), 1);
+        fixture.recordResponse(SampleReport.of("n2").markImpaired(), Duration.ofMillis(500));
 
         assertThat(reports.lastProblem(N2)).isEmpty();
     }
 
-    private void answer(SampleReport report, int millis) {
-        test.advance(Duration.ofSeconds(1));
-        test.answer(report, Duration.ofMillis(millis));
+    private void advanceAndRespond(SampleReport report, int roundTripMillis) {
+        fixture.advanceClock(Duration.ofSeconds(1));
+        fixture.recordResponse(report, Duration.ofMillis(roundTripMillis));
     }
 }

@@ -13,33 +13,33 @@ public final class TestReports {
     public static final NodeId SELF = NodeId.of("n1");
 
     private long nanos;
-    public final MemberReports table = new MemberReports(this::nanos);
+    public final MemberReports memberReports = new MemberReports(this::nanos);
 
     public long nanos() {
         return nanos;
     }
 
-    public void advance(Duration time) {
+    public void advanceClock(Duration time) {
         nanos += time.toNanos();
     }
 
-    public void answer(SampleReport... reports) {
-        Stream.of(reports).forEach(report -> answer(report, Duration.ZERO));
+    public void recordResponses(SampleReport... reports) {
+        Stream.of(reports).forEach(report -> recordResponse(report, Duration.ZERO));
     }
 
-    public void answer(SampleReport sample, Duration roundTrip) {
+    public void recordResponse(SampleReport sample, Duration roundTrip) {
         NodeReport report = sample.build();
-        table.answered(
+        memberReports.recordResponse(
                 report.self().id(),
                 new MemberStatus.Response(report, Instant.EPOCH, nanos - roundTrip.toNanos(), nanos));
     }
 
-    public void fail(String member) {
-        table.failed(NodeId.of(member), nanos);
+    public void recordFailure(String member) {
+        memberReports.recordFailedRequest(NodeId.of(member), nanos);
     }
 
     /** Returns the current status of the peers n2, n3 and n4. */
-    public List<MemberStatus> rows() {
-        return table.snapshot(SampleReport.MEMBERS, SELF);
+    public List<MemberStatus> peerStatuses() {
+        return memberReports.snapshot(SampleReport.MEMBERS, SELF);
     }
 }

@@ -8,28 +8,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BatchingQueueTest {
-    private final AtomicInteger wakes = new AtomicInteger();
-    private final BatchingQueue<String> inbox = new BatchingQueue<>(wakes::incrementAndGet);
+    private final AtomicInteger wakeups = new AtomicInteger();
+    private final BatchingQueue<String> queue = new BatchingQueue<>(wakeups::incrementAndGet);
 
     @Test
-    void wakesOnceWhenThereAreEnoughItems() {
-        inbox.wakeAt(2);
-        inbox.add("a");
-        assertThat(wakes).hasValue(0);
-        inbox.add("b");
-        inbox.add("c");
-        assertThat(wakes).hasValue(1);
-        inbox.wakeAt(3);
-        assertThat(wakes).hasValue(2);
+    void wakesConsumerOnceWhenThresholdIsReached() {
+        queue.wakeAtSize(2);
+        queue.add("a");
+        assertThat(wakeups).hasValue(0);
+        queue.add("b");
+        queue.add("c");
+        assertThat(wakeups).hasValue(1);
+        queue.wakeAtSize(3);
+        assertThat(wakeups).hasValue(2);
     }
 
     @Test
-    void keepsItsItemsAndRefusesNewOnesWhenClosed() {
-        inbox.add("a");
-        inbox.close();
-        assertThat(inbox.add("b")).isFalse();
+    void closedQueueKeepsItemsAndRejectsAdditions() {
+        queue.add("a");
+        queue.close();
+        assertThat(queue.add("b")).isFalse();
         List<String> items = new ArrayList<>();
-        inbox.drainTo(items);
+        queue.drainTo(items);
         assertThat(items).containsExactly("a");
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class CoalescingExecutorTest {
     private final Deque<Runnable> threads = new ArrayDeque<>();
     private final Deque<Runnable> timers = new ArrayDeque<>();
-    private final List<Integer> done = new ArrayList<>();
+    private final List<Integer> completedTasks = new ArrayList<>();
     private long nanos;
     private final CoalescingExecutor executor = new CoalescingExecutor(threads::add, 1, timers::add, () -> nanos);
 
@@ -28,24 +28,24 @@ class CoalescingExecutorTest {
         threads.remove().run();
         timers.remove().run();
 
-        assertThat(done).containsExactly(1, 2, 3);
+        assertThat(completedTasks).containsExactly(1, 2, 3);
         assertThat(threads).isEmpty();
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void aTaskAfterAPauseNeedsNoTimer() {
+    void taskSubmittedWhileIdleRunsWithoutTimer() {
         submit(1);
         threads.remove().run();
         submit(2);
         threads.remove().run();
 
-        assertThat(done).containsExactly(1, 2);
+        assertThat(completedTasks).containsExactly(1, 2);
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void aLongQueueAloneStartsNoMoreThreads() {
+    void queueLengthAloneStartsNoExtraThreads() {
         submit(1, 2, 3, 4, 5, 6);
         nanos += CoalescingExecutor.BUSY_NANOS - 1;
         timers.remove().run();
@@ -55,19 +55,19 @@ class CoalescingExecutorTest {
     }
 
     @Test
-    void aThreadWithALongTaskIsReplacedAndEndsAfterIt() {
+    void threadRunningSlowTaskIsReplacedAndThenExits() {
         submit(1, 2, 3);
         nanos += CoalescingExecutor.BUSY_NANOS;
         timers.remove().run();
 
         threads.remove().run();
-        assertThat(done).containsExactly(1);
+        assertThat(completedTasks).containsExactly(1);
         threads.remove().run();
-        assertThat(done).containsExactly(1, 2, 3);
+        assertThat(completedTasks).containsExactly(1, 2, 3);
     }
 
     @Test
-    void aFailedTaskDoesNotStopLaterOnes() {
+    void failedTaskDoesNotBlockLaterTasks() {
         executor.execute(() -> {
             throw new IllegalStateException();
         });
@@ -78,11 +78,11 @@ class CoalescingExecutorTest {
         timers.remove().run();
         threads.remove().run();
 
-        assertThat(done).containsExactly(1);
+        assertThat(completedTasks).containsExactly(1);
     }
 
     @Test
-    void anInterruptDoesNotReachTheNextTask() {
+    void clearsInterruptFlagBetweenTasks() {
         AtomicBoolean isInterrupted = new AtomicBoolean(true);
         executor.execute(() -> Thread.currentThread().interrupt());
         executor.execute(() -> isInterrupted.set(Thread.interrupted()));
@@ -93,15 +93,15 @@ class CoalescingExecutorTest {
     }
 
     @Test
-    void blockedTasksDoNotHoldBackOthers() throws Exception {
+    void blockedTasksDoNotStarveLaterTasks() throws Exception {
         ExecutorService pool = Executors.newCachedThreadPool();
         CompletableFuture<Boolean> last = new CompletableFuture<>();
         try {
-            Executor paced = CoalescingExecutor.of(pool);
+            Executor coalescing = CoalescingExecutor.of(pool);
             for (int i = 0; i < 5 * Runtime.getRuntime().availableProcessors(); i++) {
-                paced.execute(last::join);
+                coalescing.execute(last::join);
             }
-            paced.execute(() -> last.complete(true));
+            coalescing.execute(() -> last.complete(true));
 
             assertThat(last.get(1, TimeUnit.MINUTES)).isTrue();
         } finally {
@@ -112,7 +112,7 @@ class CoalescingExecutorTest {
 
     private void submit(int... tasks) {
         for (int task : tasks) {
-            executor.execute(() -> done.add(task));
+            executor.execute(() -> completedTasks.add(task));
         }
     }
 }

@@ -11,49 +11,49 @@ import org.junit.jupiter.api.Test;
  * clock.
  */
 class PauseDetectorTest {
-    private static final Duration SHORTLY = Duration.ofSeconds(2);
+    private static final Duration WINDOW = Duration.ofSeconds(2);
 
     private SuspendAwareInstant now = new SuspendAwareInstant(5, 1_000_000);
-    private final PauseDetector watch = new PauseDetector(() -> now);
+    private final PauseDetector detector = new PauseDetector(() -> now);
 
     @Test
-    void detectsAStoppedProcess() {
-        pass(50, 50);
-        assertThat(watch.endedWithin(SHORTLY)).isFalse();
+    void detectsProcessPause() {
+        advanceClocks(50, 50);
+        assertThat(detector.wasPausedWithin(WINDOW)).isFalse();
 
-        pass(1001, 1001);
+        advanceClocks(1001, 1001);
 
-        assertThat(watch.endedWithin(SHORTLY)).isTrue();
+        assertThat(detector.wasPausedWithin(WINDOW)).isTrue();
     }
 
     @Test
-    void detectsASuspendedMachineWithAStoppedMonotonicClock() {
-        pass(1, 60_000);
+    void detectsMachineSuspendFromWallClock() {
+        advanceClocks(1, 60_000);
 
-        assertThat(watch.endedWithin(SHORTLY)).isTrue();
+        assertThat(detector.wasPausedWithin(WINDOW)).isTrue();
     }
 
     @Test
-    void ignoresAClockThatIsSetBack() {
-        pass(100, -60_000);
+    void ignoresBackwardWallClockJump() {
+        advanceClocks(100, -60_000);
 
-        assertThat(watch.endedWithin(SHORTLY)).isFalse();
+        assertThat(detector.wasPausedWithin(WINDOW)).isFalse();
     }
 
     @Test
-    void forgetsAPauseAfterTheGivenTime() {
-        pass(5000, 5000);
-        assertThat(watch.endedWithin(SHORTLY)).isTrue();
+    void reportsPauseOnlyWithinRequestedWindow() {
+        advanceClocks(5000, 5000);
+        assertThat(detector.wasPausedWithin(WINDOW)).isTrue();
         for (int i = 0; i < 21; i++) {
-            pass(100, 100);
-            watch.endedWithin(SHORTLY);
+            advanceClocks(100, 100);
+            detector.wasPausedWithin(WINDOW);
         }
 
-        assertThat(watch.endedWithin(SHORTLY)).isFalse();
-        assertThat(watch.endedWithin(Duration.ofSeconds(3))).isTrue();
+        assertThat(detector.wasPausedWithin(WINDOW)).isFalse();
+        assertThat(detector.wasPausedWithin(Duration.ofSeconds(3))).isTrue();
     }
 
-    private void pass(long monotonicMillis, long wallMillis) {
+    private void advanceClocks(long monotonicMillis, long wallMillis) {
         now = new SuspendAwareInstant(
                 now.nanos() + TimeUnit.MILLISECONDS.toNanos(monotonicMillis), now.millis() + wallMillis);
     }

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class SingleThreadExecutorTest {
     @Test
-    void repeatsAnActionThatFails() {
+    void periodicTaskKeepsRunningAfterFailure() {
         AtomicInteger runs = new AtomicInteger();
-        try (SingleThreadExecutor thread = new SingleThreadExecutor("test")) {
-            thread.every(5, () -> {
+        try (SingleThreadExecutor executor = new SingleThreadExecutor("test")) {
+            executor.schedulePeriodically(5, () -> {
                 if (runs.incrementAndGet() == 1) {
                     throw new IllegalStateException("the first run fails on purpose");
                 }
@@ -22,12 +22,12 @@ class SingleThreadExecutorTest {
     }
 
     @Test
-    void asksForThePeriodAfterEachRun() {
+    void recomputesPeriodAfterEachExecution() {
         AtomicInteger slowing = new AtomicInteger();
         AtomicInteger steady = new AtomicInteger();
-        try (SingleThreadExecutor thread = new SingleThreadExecutor("test")) {
-            thread.every(() -> slowing.get() < 2 ? 5 : 3_600_000, slowing::incrementAndGet);
-            thread.every(5, steady::incrementAndGet);
+        try (SingleThreadExecutor executor = new SingleThreadExecutor("test")) {
+            executor.schedulePeriodically(() -> slowing.get() < 2 ? 5 : 3_600_000, slowing::incrementAndGet);
+            executor.schedulePeriodically(5, steady::incrementAndGet);
 
             await().until(() -> steady.get() >= 20);
         }

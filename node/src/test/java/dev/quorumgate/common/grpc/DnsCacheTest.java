@@ -13,45 +13,45 @@ import org.junit.jupiter.api.Test;
 
 class DnsCacheTest {
     private final Deque<Runnable> lookups = new ArrayDeque<>();
-    private final List<String> seen = new ArrayList<>();
-    private Optional<String> inDns = Optional.empty();
-    private final DnsCache host = new DnsCache(
-            "n1", name -> InetAddress.getAllByName(inDns.orElseThrow(UnknownHostException::new)), lookups::add);
+    private final List<String> notifiedAddresses = new ArrayList<>();
+    private Optional<String> dnsRecord = Optional.empty();
+    private final DnsCache cache = new DnsCache(
+            "n1", name -> InetAddress.getAllByName(dnsRecord.orElseThrow(UnknownHostException::new)), lookups::add);
 
     @Test
-    void onlyASuccessfulLookupChangesTheAddress() {
-        follow();
+    void onlySuccessfulLookupChangesAddress() {
+        addListener();
         for (String response : List.of("", "127.0.0.2", "127.0.0.2", "", "127.0.0.3")) {
-            lookUp(response);
+            simulateLookup(response);
         }
 
-        assertThat(seen).containsExactly("[]", "[/127.0.0.2]", "[/127.0.0.3]");
+        assertThat(notifiedAddresses).containsExactly("[]", "[/127.0.0.2]", "[/127.0.0.3]");
     }
 
     @Test
-    void newChannelsDoNotWaitForALookupThatHangs() {
-        lookUp("127.0.0.2");
-        follow();
-        follow();
+    void newListenersGetCachedAddressWhileLookupHangs() {
+        simulateLookup("127.0.0.2");
+        addListener();
+        addListener();
 
-        assertThat(seen).containsExactly("[/127.0.0.2]", "[/127.0.0.2]");
+        assertThat(notifiedAddresses).containsExactly("[/127.0.0.2]", "[/127.0.0.2]");
         assertThat(lookups).hasSize(1);
     }
 
     @Test
-    void aChannelTakesAnIpv6Address() {
+    void channelAcceptsIpv6Address() {
         try (RpcChannels channels = new RpcChannels(Optional.empty())) {
-            assertThat(channels.to("[::1]:9192").authority()).isEqualTo("[::1]:9192");
+            assertThat(channels.channelTo("[::1]:9192").authority()).isEqualTo("[::1]:9192");
         }
     }
 
-    private void follow() {
-        host.follow(() -> seen.add(host.lastGood().toString()));
+    private void addListener() {
+        cache.subscribe(() -> notifiedAddresses.add(cache.cachedAddresses().toString()));
     }
 
-    private void lookUp(String response) {
-        inDns = Optional.of(response).filter(each -> !each.isEmpty());
-        host.refresh();
+    private void simulateLookup(String response) {
+        dnsRecord = Optional.of(response).filter(each -> !each.isEmpty());
+        cache.refresh();
         lookups.remove().run();
     }
 }

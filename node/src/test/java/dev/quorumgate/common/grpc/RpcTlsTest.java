@@ -46,19 +46,19 @@ class RpcTlsTest {
     @TempDir
     Path temp;
 
-    private TestCa members;
-    private TestCa operators;
+    private TestCa memberCa;
+    private TestCa operatorCa;
     private RpcServer server;
 
     @BeforeEach
     void start() throws IOException {
-        members = new TestCa(temp.resolve("members")).sign(30, "n1", "n2", "elsewhere=10.9.9.9");
-        operators = new TestCa(temp.resolve("operators")).sign(30, "n1", "olga");
+        memberCa = new TestCa(temp.resolve("members")).issueCertificates(30, "n1", "n2", "elsewhere=10.9.9.9");
+        operatorCa = new TestCa(temp.resolve("operators")).issueCertificates(30, "n1", "olga");
         server = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                Optional.of(new RpcTls(managers(members, "n1"), managers(operators, "n1"))),
+                Optional.of(new RpcTls(loadTls(memberCa, "n1"), loadTls(operatorCa, "n1"))),
                 1 << 20,
-                List.of(new Peers().bindService(), new Admins().bindService()));
+                List.of(new StubPeerService().bindService(), new StubAdminService().bindService()));
     }
 
     @AfterEach
@@ -67,51 +67,51 @@ class RpcTlsTest {
     }
 
     @Test
-    void acceptsMembers() throws IOException {
-        RpcTls tls = new RpcTls(managers(members, "n2"), managers(operators, "n1"));
+    void membersCanCallPeerAndAdminServices() throws IOException {
+        RpcTls tls = new RpcTls(loadTls(memberCa, "n2"), loadTls(operatorCa, "n1"));
         try (RpcChannels channels = new RpcChannels(Optional.of(tls))) {
-            assertThat(askPeer(channels.to(address()))).isEqualTo(7);
-            assertThat(askAdmin(channels.to(address()))).isEqualTo("here");
+            assertThat(callPeerService(channels.channelTo(address()))).isEqualTo(7);
+            assertThat(callAdminService(channels.channelTo(address()))).isEqualTo("here");
         }
     }
 
     @Test
-    void operatorsReachTheAdminServiceOnly() throws IOException {
-        assertIsOperator(managers(operators, "olga"));
+    void operatorsCanCallOnlyAdminService() throws IOException {
+        assertIsOperator(loadTls(operatorCa, "olga"));
     }
 
     @Test
-    void anOperatorOfTheAuthorityOfMembersIsNoMember() throws IOException {
+    void operatorSignedByMemberCaCannotCallPeerService() throws IOException {
         PrintWriter ignored = new PrintWriter(new StringWriter());
         assertThat(Cli.run(List.of("tls", "operator", "alice", "--dir=" + temp.resolve("members")), ignored, ignored))
                 .isZero();
-        PemFiles alice = PemFiles.in(temp.resolve("members/alice"));
+        PemFiles alice = PemFiles.inDirectory(temp.resolve("members/alice"));
 
-        assertIsOperator(MutualTls.ofClient(
-                operators.caCerts(), Optional.of(new MutualTls.Pair(alice.certificate(), alice.key()))));
+        assertIsOperator(MutualTls.loadForClient(
+                operatorCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(alice.certificate(), alice.key()))));
     }
 
     private void assertIsOperator(MutualTls client) {
         ManagedChannel channel = RpcChannels.open(address(), Optional.of(client));
         try {
-            assertThat(askAdmin(channel)).isEqualTo("here");
-            StatusRuntimeException refused = catchThrowableOfType(StatusRuntimeException.class, () -> askPeer(channel));
-            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-            assertThat(refused).hasMessageContaining("belongs to an operator").hasMessageContaining("is for members");
+            assertThat(callAdminService(channel)).isEqualTo("here");
+            StatusRuntimeException rejection = catchThrowableOfType(StatusRuntimeException.class, () -> callPeerService(channel));
+            assertThat(rejection.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(rejection).hasMessageContaining("belongs to an operator").hasMessageContaining("is for members");
         } finally {
             channel.shutdownNow();
         }
     }
 
     @Test
-    void explainsThatTheClientNeedsACertificate() throws IOException {
-        MutualTls nothing = MutualTls.ofClient(operators.caCerts(), Optional.empty());
-        ManagedChannel channel = RpcChannels.open(address(), Optional.of(nothing));
+    void reportsMissingClientCertificate() throws IOException {
+        MutualTls noCertificate = MutualTls.loadForClient(operatorCa.caCerts(), Optional.empty());
+        ManagedChannel channel = RpcChannels.open(address(), Optional.of(noCertificate));
         try {
-            StatusRuntimeException refused =
-                    catchThrowableOfType(StatusRuntimeException.class, () -> askAdmin(channel));
-            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
-            assertThat(refused)
+            StatusRuntimeException rejection =
+                    catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channel));
+            assertThat(rejection.getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(rejection)
                     .hasMessageContaining("needs a client certificate")
                     .hasMessageContaining("--tls-cert-file");
         } finally {
@@ -120,83 +120,83 @@ class RpcTlsTest {
     }
 
     @Test
-    void refusesACertificateOfAnotherAuthority() throws IOException {
-        TestCa strangers = new TestCa(temp.resolve("strangers")).sign(30, "s");
-        MutualTls stranger = new MutualTls(
-                managers(strangers, "s").keys(),
-                MutualTls.ofClient(operators.caCerts(), Optional.empty()).trust());
+    void rejectsClientCertificateFromUntrustedCa() throws IOException {
+        TestCa untrustedCa = new TestCa(temp.resolve("strangers")).issueCertificates(30, "s");
+        MutualTls untrustedClient = new MutualTls(
+                loadTls(untrustedCa, "s").keyManager(),
+                MutualTls.loadForClient(operatorCa.caCerts(), Optional.empty()).trustManager());
 
-        assertThat(reasonOfFailure(Optional.of(stranger)))
+        assertThat(handshakeFailureReason(Optional.of(untrustedClient)))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept this node's certificate"));
     }
 
     /** A TLS session can be resumed for hours without another check by the trust manager. */
     @Test
-    void refusesAnUntrustedCertificateOnSessionResumption() throws IOException {
-        Path both = temp.resolve("both.crt");
-        Files.writeString(both, Files.readString(operators.caCerts()) + Files.readString(members.caCerts()));
+    void rejectsUntrustedCertificateOnSessionResumption() throws IOException {
+        Path caBundle = temp.resolve("both.crt");
+        Files.writeString(caBundle, Files.readString(operatorCa.caCerts()) + Files.readString(memberCa.caCerts()));
         PemFiles files = new PemFiles(
-                members.files("n1").certificate(), members.files("n1").key(), both);
+                memberCa.pemFiles("n1").certificate(), memberCa.pemFiles("n1").key(), caBundle);
         MutualTls olga = new MutualTls(
-                managers(operators, "olga").keys(), managers(members, "n2").trust());
+                loadTls(operatorCa, "olga").keyManager(), loadTls(memberCa, "n2").trustManager());
         server.close();
         try (ReloadingTls tls = ReloadingTls.open(files);
                 RpcChannels channels = new RpcChannels(Optional.of(new RpcTls(olga, olga)))) {
-            tls.follow();
+            tls.startWatching();
             server = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    Optional.of(new RpcTls(managers(members, "n1"), tls.managers())),
+                    Optional.of(new RpcTls(loadTls(memberCa, "n1"), tls.mutualTls())),
                     1 << 20,
-                    List.of(new Admins().bindService()));
-            assertThat(askAdmin(channels.to(address()))).isEqualTo("here");
+                    List.of(new StubAdminService().bindService()));
+            assertThat(callAdminService(channels.channelTo(address()))).isEqualTo("here");
 
-            Files.writeString(both, Files.readString(members.caCerts()));
-            await().until(() -> tls.managers().trust().getAcceptedIssuers().length == 1);
-            channels.reconnectSoon(address());
+            Files.writeString(caBundle, Files.readString(memberCa.caCerts()));
+            await().until(() -> tls.mutualTls().trustManager().getAcceptedIssuers().length == 1);
+            channels.reconnectOnNextCall(address());
 
-            StatusRuntimeException refused =
-                    catchThrowableOfType(StatusRuntimeException.class, () -> askAdmin(channels.to(address())));
-            assertThat(refused.getStatus().getCode()).isIn(Status.Code.UNAUTHENTICATED, Status.Code.UNAVAILABLE);
+            StatusRuntimeException rejection =
+                    catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channels.channelTo(address())));
+            assertThat(rejection.getStatus().getCode()).isIn(Status.Code.UNAUTHENTICATED, Status.Code.UNAVAILABLE);
         }
     }
 
     @Test
-    void isRefusedByServersThatDoNotTrustItsAuthority() throws IOException {
-        TestCa strangers = new TestCa(temp.resolve("strangers")).sign(30, "s");
+    void clientRejectsServerCertificateFromUntrustedCa() throws IOException {
+        TestCa untrustedCa = new TestCa(temp.resolve("strangers")).issueCertificates(30, "s");
 
-        assertThat(reasonOfFailure(Optional.of(managers(strangers, "s"))))
+        assertThat(handshakeFailureReason(Optional.of(loadTls(untrustedCa, "s"))))
                 .hasValueSatisfying(reason -> assertThat(reason)
                         .contains("the certificate of CN=n1, issued by CN=test authority", "is not signed by a CA"));
     }
 
     @Test
-    void isRefusedWithACertificateForAnotherHost() throws IOException {
+    void clientRejectsServerCertificateForAnotherHost() throws IOException {
         server.close();
         server = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                Optional.of(new RpcTls(managers(members, "elsewhere"), managers(members, "elsewhere"))),
+                Optional.of(new RpcTls(loadTls(memberCa, "elsewhere"), loadTls(memberCa, "elsewhere"))),
                 1 << 20,
-                List.of(new Admins().bindService()));
+                List.of(new StubAdminService().bindService()));
 
-        assertThat(reasonOfFailure(Optional.of(managers(members, "n2"))))
+        assertThat(handshakeFailureReason(Optional.of(loadTls(memberCa, "n2"))))
                 .hasValue("the certificate of CN=elsewhere is not valid for 127.0.0.1: it has the names [10.9.9.9]");
     }
 
     @Test
-    void acceptsOnlyTls() throws IOException {
-        StatusRuntimeException failed = failure(Optional.empty());
+    void rejectsPlaintextConnections() throws IOException {
+        StatusRuntimeException failed = callExpectingFailure(Optional.empty());
 
         assertThat(failed.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
-    private Optional<String> reasonOfFailure(Optional<MutualTls> tls) {
-        return HandshakeFailureLogger.reason(failure(tls));
+    private Optional<String> handshakeFailureReason(Optional<MutualTls> tls) {
+        return HandshakeFailureLogger.describeTlsFailure(callExpectingFailure(tls));
     }
 
-    private StatusRuntimeException failure(Optional<MutualTls> tls) {
+    private StatusRuntimeException callExpectingFailure(Optional<MutualTls> tls) {
         ManagedChannel channel = RpcChannels.open(address(), tls);
         try {
-            return catchThrowableOfType(StatusRuntimeException.class, () -> askAdmin(channel));
+            return catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channel));
         } finally {
             channel.shutdownNow();
         }
@@ -206,25 +206,25 @@ class RpcTlsTest {
         return "127.0.0.1:" + server.port();
     }
 
-    private static MutualTls managers(TestCa ca, String name) throws IOException {
-        return ReloadingTls.open(ca.files(name)).managers();
+    private static MutualTls loadTls(TestCa ca, String name) throws IOException {
+        return ReloadingTls.open(ca.pemFiles(name)).mutualTls();
     }
 
-    private static long askPeer(Channel channel) {
+    private static long callPeerService(Channel channel) {
         return PeerServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .currentTerm(CurrentTermRequest.getDefaultInstance())
                 .getTerm();
     }
 
-    private static String askAdmin(Channel channel) {
+    private static String callAdminService(Channel channel) {
         return AdminServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)
                 .status(StatusRequest.getDefaultInstance())
                 .getAnsweredBy();
     }
 
-    private static final class Peers extends PeerServiceGrpc.PeerServiceImplBase {
+    private static final class StubPeerService extends PeerServiceGrpc.PeerServiceImplBase {
         @Override
         public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermReply> observer) {
             observer.onNext(CurrentTermReply.newBuilder().setTerm(7).build());
@@ -232,7 +232,7 @@ class RpcTlsTest {
         }
     }
 
-    private static final class Admins extends AdminServiceGrpc.AdminServiceImplBase {
+    private static final class StubAdminService extends AdminServiceGrpc.AdminServiceImplBase {
         @Override
         public void status(StatusRequest request, StreamObserver<StatusReply> observer) {
             observer.onNext(StatusReply.newBuilder().setAnsweredBy("here").build());

@@ -27,24 +27,24 @@ class QuantitiesTest {
         "2m1h,1h2m0s",
         "100h,100h0m0s",
     })
-    void readsAndWritesDurationsAsGo(String text, String written) {
-        assertThat(Quantities.duration(text).map(Quantities::text)).contains(written);
+    void parsesAndFormatsDurationsLikeGo(String text, String formatted) {
+        assertThat(Quantities.parseDuration(text).map(Quantities::formatGoDuration)).contains(formatted);
     }
 
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource({"1d,1d", "1.5d,1d12h", "2w1d30m,15d30m", "1y,365d"})
-    void readsTheUnitsOfPrometheus(String text, String written) {
-        assertThat(Quantities.duration(text).map(Quantities::shortText)).contains(written);
+    void parsesPrometheusDurationUnits(String text, String formatted) {
+        assertThat(Quantities.parseDuration(text).map(Quantities::formatShortDuration)).contains(formatted);
     }
 
     @Test
-    void refusesAVeryLongDuration() {
-        assertThat(Quantities.duration("1s".repeat(100_000))).isEmpty();
+    void rejectsVeryLongDurationString() {
+        assertThat(Quantities.parseDuration("1s".repeat(100_000))).isEmpty();
     }
 
     @ParameterizedTest(name = "\"{0}\"")
     @ValueSource(strings = {"", "5", "s", ".s", "-5s", "5 s", "5D", "1mo", "300y", "1e3s", "9999999h", "5S"})
-    void refusesOtherDurations(String text) {
-        assertThat(Quantities.duration(text)).isEmpty();
+    void rejectsInvalidDurations(String text) {
+        assertThat(Quantities.parseDuration(text)).isEmpty();
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -26,15 +26,15 @@ class CertificateChainTest {
 
     @BeforeEach
     void createRoot() throws Exception {
-        root = DatedCertificate.root("root");
+        root = DatedCertificate.createRoot("root");
     }
 
     @Test
-    void expiresWithItsIntermediateAndNamesIt() throws Exception {
+    void usesAndLogsEarlierExpiryOfIntermediate() throws Exception {
         DatedCertificate intermediate = root.issue("intermediate", 3);
 
-        try (Logs logs = Logs.open()) {
-            assertThat(expiry(intermediate.issue("leaf", 300), intermediate)).isEqualTo(intermediate.expiry());
+        try (LogCapture logs = LogCapture.open()) {
+            assertThat(loadChainExpiry(intermediate.issue("leaf", 300), intermediate)).isEqualTo(intermediate.expiry());
             assertThat(logs.events().toString()).contains(intermediate.expiry() + " (CN=intermediate)");
         }
     }
@@ -43,35 +43,35 @@ class CertificateChainTest {
     void ignoresExpiredCertificatesThatNoPeerNeeds() throws Exception {
         DatedCertificate intermediate = root.issue("intermediate", 500);
         DatedCertificate leaf = intermediate.issue("leaf", 300);
-        DatedCertificate oldRoot = DatedCertificate.root("old root");
+        DatedCertificate oldRoot = DatedCertificate.createRoot("old root");
 
         assertThat(List.of(
-                        expiry(leaf, intermediate, oldRoot.reissue(root, -1)),
-                        expiry(leaf, root.reissue(intermediate, -1), intermediate),
-                        expiry(leaf, intermediate, oldRoot.issue("unrelated", -1)),
-                        expiry(leaf, intermediate, root.reissue(root, -1))))
+                        loadChainExpiry(leaf, intermediate, oldRoot.reissue(root, -1)),
+                        loadChainExpiry(leaf, root.reissue(intermediate, -1), intermediate),
+                        loadChainExpiry(leaf, intermediate, oldRoot.issue("unrelated", -1)),
+                        loadChainExpiry(leaf, intermediate, root.reissue(root, -1))))
                 .containsOnly(leaf.expiry());
     }
 
     @Test
-    void prefersTheIntermediateOfTheTrustedCa() throws Exception {
+    void prefersIntermediateSignedByTrustedCa() throws Exception {
         DatedCertificate intermediate = root.issue("intermediate", 3);
-        DatedCertificate untrusted = DatedCertificate.root("other").reissue(intermediate, 500);
+        DatedCertificate untrusted = DatedCertificate.createRoot("other").reissue(intermediate, 500);
 
-        assertThat(expiry(intermediate.issue("leaf", 300), untrusted, intermediate))
+        assertThat(loadChainExpiry(intermediate.issue("leaf", 300), untrusted, intermediate))
                 .isEqualTo(intermediate.expiry());
     }
 
     @Test
-    void countsACrossCertificateWhileOnlyTheOldRootIsTrusted() throws Exception {
-        DatedCertificate newRoot = DatedCertificate.root("new root");
+    void usesCrossCertificateExpiryIfOnlyOldRootIsTrusted() throws Exception {
+        DatedCertificate newRoot = DatedCertificate.createRoot("new root");
         DatedCertificate cross = root.reissue(newRoot, 3);
 
-        assertThat(expiry(newRoot.issue("leaf", 300), cross, newRoot)).isEqualTo(cross.expiry());
+        assertThat(loadChainExpiry(newRoot.issue("leaf", 300), cross, newRoot)).isEqualTo(cross.expiry());
     }
 
     @Test
-    void explainsAReversedChain() throws Exception {
+    void rejectsReversedChainWithHint() throws Exception {
         DatedCertificate leaf = root.issue("leaf", 30);
 
         assertThatThrownBy(() -> Credentials.of(
@@ -81,7 +81,7 @@ class CertificateChainTest {
     }
 
     @Test
-    void endsAlthoughTwoCasHaveSignedEachOther() throws Exception {
+    void chainBuildingTerminatesForMutuallySignedCas() throws Exception {
         DatedCertificate other = root.issue("other", 10);
         List<X509Certificate> chain = Stream.of(root.issue("leaf", 30), other.reissue(root, 20), other)
                 .map(DatedCertificate::certificate)
@@ -92,34 +92,34 @@ class CertificateChainTest {
 
     @Tag("slow")
     @Test
-    void loadsAnEarlyChainOnceItIsValid() throws Exception {
-        try (ReloadingTls tls = ReloadingTls.open(root.write(directory, root.issue("old", 30)))) {
-            DatedCertificate early = root.issueFrom("early", Instant.now().plusSeconds(4));
+    void loadsFutureDatedChainOnceValid() throws Exception {
+        try (ReloadingTls tls = ReloadingTls.open(root.writePemFiles(directory, root.issue("old", 30)))) {
+            DatedCertificate early = root.issueValidFrom("early", Instant.now().plusSeconds(4));
             DatedCertificate leaf = early.issue("new", 30);
-            root.write(directory, leaf, early);
-            tls.check();
-            tls.check();
-            assertThat(tls.problem().orElseThrow()).contains("CN=early is not valid before");
+            root.writePemFiles(directory, leaf, early);
+            tls.pollFiles();
+            tls.pollFiles();
+            assertThat(tls.reloadError().orElseThrow()).contains("CN=early is not valid before");
 
-            tls.follow();
+            tls.startWatching();
 
-            await().until(() -> tls.problem().isEmpty());
+            await().until(() -> tls.reloadError().isEmpty());
             assertThat(tls.certificate()).isEqualTo(leaf.certificate());
         }
     }
 
     @Tag("slow")
     @Test
-    void waitsAtStartupOnlyForACertificateThatIsAlmostValid() throws Exception {
-        DatedCertificate soon = root.issueFrom("soon", Instant.now().plusSeconds(2));
+    void startupWaitsOnlyIfCertificateBecomesValidSoon() throws Exception {
+        DatedCertificate soon = root.issueValidFrom("soon", Instant.now().plusSeconds(2));
 
-        assertThat(expiry(soon)).isEqualTo(soon.expiry());
-        assertThatThrownBy(() -> expiry(root.issueFrom("later", Instant.now().plusSeconds(3600))))
+        assertThat(loadChainExpiry(soon)).isEqualTo(soon.expiry());
+        assertThatThrownBy(() -> loadChainExpiry(root.issueValidFrom("later", Instant.now().plusSeconds(3600))))
                 .hasMessageContaining("CN=later is not valid before");
     }
 
-    private Instant expiry(DatedCertificate... chain) throws Exception {
-        try (ReloadingTls tls = ReloadingTls.open(root.write(directory, chain))) {
+    private Instant loadChainExpiry(DatedCertificate... chain) throws Exception {
+        try (ReloadingTls tls = ReloadingTls.open(root.writePemFiles(directory, chain))) {
             return tls.expiry();
         }
     }

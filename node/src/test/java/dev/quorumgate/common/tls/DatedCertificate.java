@@ -20,24 +20,24 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A test certificate and its key pair, for building chains whose validity periods are exact to the second. */
 public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
-    public static DatedCertificate root(String name) throws Exception {
+    public static DatedCertificate createRoot(String name) throws Exception {
         KeyPair keys = newKeys();
         X500Principal subject = new X500Principal("CN=" + name);
-        return sign(subject, keys, subject, keys, inDays(-100), inDays(1000));
+        return sign(subject, keys, subject, keys, daysFromNow(-100), daysFromNow(1000));
     }
 
     /** Issues a certificate that expires in {@code days} days. A negative value gives an expired certificate. */
     public DatedCertificate issue(String name, int days) throws Exception {
-        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), inDays(-100), inDays(days));
+        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), daysFromNow(-100), daysFromNow(days));
     }
 
-    public DatedCertificate issueFrom(String name, Instant start) throws Exception {
-        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), start, inDays(300));
+    public DatedCertificate issueValidFrom(String name, Instant start) throws Exception {
+        return sign(subject(), keys, new X500Principal("CN=" + name), newKeys(), start, daysFromNow(300));
     }
 
     /** Signs the name and the key of another certificate, as for a renewal or a cross-certificate. */
     public DatedCertificate reissue(DatedCertificate other, int days) throws Exception {
-        return sign(subject(), keys, other.subject(), other.keys, inDays(-100), inDays(days));
+        return sign(subject(), keys, other.subject(), other.keys, daysFromNow(-100), daysFromNow(days));
     }
 
     public Instant expiry() {
@@ -45,17 +45,17 @@ public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
     }
 
     /** Writes {@code tls.crt}, {@code tls.key} and {@code ca.crt}, with this certificate as the CA. */
-    public PemFiles write(Path directory, DatedCertificate... chain) throws Exception {
-        StringBuilder text = new StringBuilder();
-        for (DatedCertificate each : chain) {
-            text.append(pem("CERTIFICATE", each.certificate.getEncoded()));
+    public PemFiles writePemFiles(Path directory, DatedCertificate... chain) throws Exception {
+        StringBuilder chainPem = new StringBuilder();
+        for (DatedCertificate link : chain) {
+            chainPem.append(encodePem("CERTIFICATE", link.certificate.getEncoded()));
         }
         return new PemFiles(
-                Files.writeString(directory.resolve("tls.crt"), text),
+                Files.writeString(directory.resolve("tls.crt"), chainPem),
                 Files.writeString(
                         directory.resolve("tls.key"),
-                        pem("PRIVATE KEY", chain[0].keys.getPrivate().getEncoded())),
-                Files.writeString(directory.resolve("ca.crt"), pem("CERTIFICATE", certificate.getEncoded())));
+                        encodePem("PRIVATE KEY", chain[0].keys.getPrivate().getEncoded())),
+                Files.writeString(directory.resolve("ca.crt"), encodePem("CERTIFICATE", certificate.getEncoded())));
     }
 
     private X500Principal subject() {
@@ -81,11 +81,11 @@ public record DatedCertificate(X509Certificate certificate, KeyPair keys) {
         return KeyPairGenerator.getInstance("EC").generateKeyPair();
     }
 
-    private static Instant inDays(int days) {
+    private static Instant daysFromNow(int days) {
         return Instant.now().plus(Duration.ofDays(days));
     }
 
-    private static String pem(String type, byte[] der) {
+    private static String encodePem(String type, byte[] der) {
         return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(der) + "\n-----END " + type
                 + "-----\n";
     }

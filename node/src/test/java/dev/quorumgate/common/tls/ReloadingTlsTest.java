@@ -22,124 +22,124 @@ class ReloadingTlsTest {
     Path temp;
 
     private TestCa ca;
-    private TestCa another;
+    private TestCa otherCa;
 
     @BeforeEach
-    void makeCertificates() {
-        ca = new TestCa(temp.resolve("one")).sign(30, "n1=h1.example,*.example.net,10.0.0.1,::1", "n2");
-        another = new TestCa(temp.resolve("another")).sign(30, "n1", "n3");
+    void createCertificates() {
+        ca = new TestCa(temp.resolve("one")).issueCertificates(30, "n1=h1.example,*.example.net,10.0.0.1,::1", "n2");
+        otherCa = new TestCa(temp.resolve("another")).issueCertificates(30, "n1", "n3");
     }
 
     @Test
-    void readsTheNamesOfItsCertificate() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.files("n1"));
+    void matchesHostsAgainstSubjectAlternativeNames() throws IOException {
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
 
-        assertThat(tls.isFor("h1.example")).isTrue();
-        assertThat(tls.isFor("H1.Example")).isTrue();
-        assertThat(tls.isFor("a.example.net")).isTrue();
-        assertThat(tls.isFor("10.0.0.1")).isTrue();
-        assertThat(tls.isFor("0:0:0:0:0:0:0:1")).isTrue();
-        assertThat(tls.isFor("example.net")).isFalse();
-        assertThat(tls.isFor("a.b.example.net")).isFalse();
-        assertThat(tls.isFor("10.0.0.2")).isFalse();
+        assertThat(tls.isValidForHost("h1.example")).isTrue();
+        assertThat(tls.isValidForHost("H1.Example")).isTrue();
+        assertThat(tls.isValidForHost("a.example.net")).isTrue();
+        assertThat(tls.isValidForHost("10.0.0.1")).isTrue();
+        assertThat(tls.isValidForHost("0:0:0:0:0:0:0:1")).isTrue();
+        assertThat(tls.isValidForHost("example.net")).isFalse();
+        assertThat(tls.isValidForHost("a.b.example.net")).isFalse();
+        assertThat(tls.isValidForHost("10.0.0.2")).isFalse();
     }
 
     @Test
-    void refusesToStartWithAnUnusableCertificate() {
-        ca.sign(-1, "expired");
-        PemFiles ofAnother = new PemFiles(
-                another.files("n1").certificate(), another.files("n1").key(), ca.caCerts());
-        PemFiles noPair =
-                new PemFiles(ca.files("n1").certificate(), ca.files("n2").key(), ca.caCerts());
+    void startupFailsWithInvalidCertificate() {
+        ca.issueCertificates(-1, "expired");
+        PemFiles untrusted = new PemFiles(
+                otherCa.pemFiles("n1").certificate(), otherCa.pemFiles("n1").key(), ca.caCerts());
+        PemFiles mismatchedKey =
+                new PemFiles(ca.pemFiles("n1").certificate(), ca.pemFiles("n2").key(), ca.caCerts());
 
-        assertThatThrownBy(() -> ReloadingTls.open(ca.files("expired")))
+        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("expired")))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "file '.*expired.crt' would be rejected by all other nodes: the certificate of CN=expired expired on \\S+");
-        assertThatThrownBy(() -> ReloadingTls.open(ofAnother))
+        assertThatThrownBy(() -> ReloadingTls.open(untrusted))
                 .hasMessageContaining("the certificate of CN=n1, issued by CN=test authority ")
                 .hasMessageContaining(", is not signed by a CA in '" + ca.caCerts() + "'");
-        assertThatThrownBy(() -> ReloadingTls.open(noPair))
+        assertThatThrownBy(() -> ReloadingTls.open(mismatchedKey))
                 .hasMessageContaining("the private key does not belong to the certificate for CN=n1");
-        assertThatThrownBy(() -> ReloadingTls.open(ca.files("n9"))).hasMessageContaining("n9.crt' does not exist");
+        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("n9"))).hasMessageContaining("n9.crt' does not exist");
     }
 
     @Test
     void loadsNewFilesOnceTheyStopChanging() throws IOException {
-        PemFiles files = ca.files("n1");
+        PemFiles files = ca.pemFiles("n1");
         ReloadingTls tls = ReloadingTls.open(files);
         X509Certificate before = tls.certificate();
 
-        ca.sign(30, "n1");
-        tls.check();
-        X509Certificate whileTheyMayStillBeWritten = tls.certificate();
-        tls.check();
+        ca.issueCertificates(30, "n1");
+        tls.pollFiles();
+        X509Certificate afterFirstCheck = tls.certificate();
+        tls.pollFiles();
 
-        assertThat(whileTheyMayStillBeWritten).isEqualTo(before);
+        assertThat(afterFirstCheck).isEqualTo(before);
         assertThat(tls.certificate()).isNotEqualTo(before);
     }
 
     @Test
-    void keepsTheOldCertificatesWhileTheNewOnesAreUnusable() throws IOException {
-        PemFiles files = ca.files("n1");
+    void keepsOldCertificateWhileNewFilesAreInvalid() throws IOException {
+        PemFiles files = ca.pemFiles("n1");
         ReloadingTls tls = ReloadingTls.open(files);
         X509Certificate before = tls.certificate();
 
-        copy(ca.files("n2").certificate(), files.certificate());
-        checkTwice(tls);
+        copy(ca.pemFiles("n2").certificate(), files.certificate());
+        pollFilesTwice(tls);
         assertThat(tls.certificate()).isEqualTo(before);
-        assertThat(tls.problem())
+        assertThat(tls.reloadError())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("private key"));
 
-        copy(ca.files("n2").key(), files.key());
-        checkTwice(tls);
-        assertThat(tls.problem()).isEmpty();
+        copy(ca.pemFiles("n2").key(), files.key());
+        pollFilesTwice(tls);
+        assertThat(tls.reloadError()).isEmpty();
         assertThat(tls.certificate().getSubjectX500Principal().getName()).isEqualTo("CN=n2");
     }
 
     @Test
-    void trustsTheAuthoritiesCurrentlyInTheFile() throws Exception {
-        PemFiles files = ca.files("n1");
+    void trustsAddedCaAfterReload() throws Exception {
+        PemFiles files = ca.pemFiles("n1");
         ReloadingTls tls = ReloadingTls.open(files);
-        X509Certificate[] stranger = {
-            Pem.certificates(Files.readString(another.files("n3").certificate()))
+        X509Certificate[] untrustedChain = {
+            Pem.parseCertificates(Files.readString(otherCa.pemFiles("n3").certificate()))
                     .get(0)
         };
-        MutualTls managers = tls.managers();
-        assertThatThrownBy(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))
+        MutualTls managers = tls.mutualTls();
+        assertThatThrownBy(() -> managers.trustManager().checkClientTrusted(untrustedChain, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("the certificate of CN=n3, issued by")
                 .hasMessageContaining("is not signed by a CA in");
 
-        Files.writeString(files.caCerts(), Files.readString(files.caCerts()) + Files.readString(another.caCerts()));
-        checkTwice(tls);
+        Files.writeString(files.caCerts(), Files.readString(files.caCerts()) + Files.readString(otherCa.caCerts()));
+        pollFilesTwice(tls);
 
-        assertThatCode(() -> managers.trust().checkClientTrusted(stranger, "UNKNOWN"))
+        assertThatCode(() -> managers.trustManager().checkClientTrusted(untrustedChain, "UNKNOWN"))
                 .doesNotThrowAnyException();
     }
 
     /** A handshake requests the certificate and then the key. A reload in between must not mix two key pairs. */
     @Test
-    void keepsTheKeyPairOfAHandshakeInProgress() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.files("n1"));
-        MutualTls managers = tls.managers();
-        String begun = managers.keys().chooseEngineServerAlias("EC", null, null);
+    void reloadKeepsKeyPairOfHandshakeInProgress() throws IOException {
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        MutualTls managers = tls.mutualTls();
+        String oldAlias = managers.keyManager().chooseEngineServerAlias("EC", null, null);
         X509Certificate before = tls.certificate();
 
-        ca.sign(30, "n1");
-        checkTwice(tls);
-        String next = managers.keys().chooseEngineClientAlias(new String[] {"RSA", "EC"}, null, null);
+        ca.issueCertificates(30, "n1");
+        pollFilesTwice(tls);
+        String newAlias = managers.keyManager().chooseEngineClientAlias(new String[] {"RSA", "EC"}, null, null);
 
-        assertThat(next).isNotEqualTo(begun);
-        assertThat(managers.keys().getCertificateChain(begun)).containsExactly(before);
-        assertThat(managers.keys().getPrivateKey(begun))
-                .isNotEqualTo(managers.keys().getPrivateKey(next));
-        assertThat(managers.keys().getCertificateChain(next)).containsExactly(tls.certificate());
+        assertThat(newAlias).isNotEqualTo(oldAlias);
+        assertThat(managers.keyManager().getCertificateChain(oldAlias)).containsExactly(before);
+        assertThat(managers.keyManager().getPrivateKey(oldAlias))
+                .isNotEqualTo(managers.keyManager().getPrivateKey(newAlias));
+        assertThat(managers.keyManager().getCertificateChain(newAlias)).containsExactly(tls.certificate());
     }
 
-    private static void checkTwice(ReloadingTls tls) {
-        tls.check();
-        tls.check();
+    private static void pollFilesTwice(ReloadingTls tls) {
+        tls.pollFiles();
+        tls.pollFiles();
     }
 
     private static void copy(Path from, Path to) throws IOException {

@@ -22,15 +22,15 @@ public final class TestCa {
      * Issues a certificate for each name, valid for {@code days} days. Names use the {@code scripts/test-ca} syntax,
      * such as {@code n1} or {@code n1=host,10.0.0.1}.
      */
-    public TestCa sign(int days, String... names) {
+    public TestCa issueCertificates(int days, String... names) {
         List<String> command = new ArrayList<>(List.of(SCRIPT.toString(), "--days=" + days, directory.toString()));
         command.addAll(Arrays.asList(names));
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
-                throw new IllegalStateException(said);
+                throw new IllegalStateException(output);
             }
             return this;
         } catch (IOException e) {
@@ -46,7 +46,7 @@ public final class TestCa {
     }
 
     /** Returns the paths of the named certificate, its key, and this CA's certificate. */
-    public PemFiles files(String name) {
+    public PemFiles pemFiles(String name) {
         return new PemFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"), caCerts());
     }
 }

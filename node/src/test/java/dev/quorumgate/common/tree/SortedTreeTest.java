@@ -77,39 +77,39 @@ class SortedTreeTest {
     }
 
     @Test
-    void findsTheValuesForTheKeysOfAnotherTree() {
+    void looksUpValuesForKeysOfAnotherTree() {
         Random random = new Random(1);
-        SortedTree<String, Integer> all = SortedTree.empty(Comparator.naturalOrder());
-        SortedTree<String, Integer> some = all;
+        SortedTree<String, Integer> fullTree = SortedTree.empty(Comparator.naturalOrder());
+        SortedTree<String, Integer> subset = fullTree;
         for (int i = 0; i < 3000; i++) {
             String key = "k" + i;
-            all = all.with(key, i);
+            fullTree = fullTree.with(key, i);
             if (random.nextInt(3) == 0) {
-                some = some.with(random.nextBoolean() ? key : "k" + i, i); // the same instance, or an equal one
+                subset = subset.with(random.nextBoolean() ? key : "k" + i, i); // the same instance, or an equal one
             }
         }
 
-        for (Leaf<String, Integer> leaf : some) {
-            assertThat(all.valuesFor(leaf))
+        for (Leaf<String, Integer> leaf : subset) {
+            assertThat(fullTree.valuesFor(leaf))
                     .isEqualTo(IntStream.range(0, leaf.size())
                             .mapToObj(leaf::value)
                             .toList());
         }
-        Leaf<String, Integer> first = some.iterator().next();
-        SortedTree<String, Integer> lacking = all.without(first.key(1));
-        assertThatThrownBy(() -> lacking.valuesFor(first)).hasMessage("the tree does not hold " + first.key(1));
+        Leaf<String, Integer> first = subset.iterator().next();
+        SortedTree<String, Integer> incomplete = fullTree.without(first.key(1));
+        assertThatThrownBy(() -> incomplete.valuesFor(first)).hasMessage("the tree does not hold " + first.key(1));
     }
 
     @Test
-    void aHintFromAnotherTreeNeverChangesTheResult() {
+    void stalePositionHintDoesNotAffectLookupOrUpdate() {
         Random random = new Random(3);
         SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());
         SortedTree<Integer, Integer> older = tree;
         for (int step = 0; step < 20_000; step++) {
             int key = random.nextInt(4000);
-            TreePath<Integer, Integer> slot = tree.slotNear(key, older.slot(key - random.nextInt(3)));
+            TreePath<Integer, Integer> slot = tree.findPathNear(key, older.findPath(key - random.nextInt(3)));
             assertThat(slot.value()).isEqualTo(tree.get(key));
-            SortedTree<Integer, Integer> next = slot.with(step);
+            SortedTree<Integer, Integer> next = slot.withValue(step);
             assertThat(next.get(key)).isEqualTo(step);
             assertThat(next.size()).isEqualTo(tree.with(key, step).size());
             older = random.nextInt(200) == 0 ? tree : older;
@@ -118,7 +118,7 @@ class SortedTreeTest {
     }
 
     @Test
-    void findsAFewDifferencesWithoutComparingTheRest() {
+    void diffSkipsUnchangedSubtrees() {
         AtomicInteger comparisons = new AtomicInteger();
         SortedTree<Integer, String> before = SortedTree.empty((a, b) -> {
             comparisons.incrementAndGet();
@@ -130,11 +130,11 @@ class SortedTreeTest {
         SortedTree<Integer, String> after =
                 before.with(500, "new").without(77_777).with(200_000, "added");
         comparisons.set(0);
-        List<String> found = new ArrayList<>();
+        List<String> differences = new ArrayList<>();
 
-        after.visitDifferences(before, (key, old, now) -> found.add(key + " " + old + " " + now));
+        after.visitDifferences(before, (key, oldValue, newValue) -> differences.add(key + " " + oldValue + " " + newValue));
 
-        assertThat(found).containsExactly("500  new", "77777  null", "200000 null added");
+        assertThat(differences).containsExactly("500  new", "77777  null", "200000 null added");
         assertThat(comparisons.get()).isLessThan(1_000);
     }
 
@@ -171,10 +171,10 @@ class SortedTreeTest {
             tree = tree.with(key, "");
         }
         AtomicInteger computed = new AtomicInteger();
-        deriveAll(tree, computed);
+        deriveLeafSizes(tree, computed);
         computed.set(0);
 
-        deriveAll(tree.with(0, "new").without(1), computed);
+        deriveLeafSizes(tree.with(0, "new").without(1), computed);
 
         assertThat(computed).hasValue(1);
     }
@@ -188,9 +188,9 @@ class SortedTreeTest {
         assertThat(tree.without(1).isEmpty()).isTrue();
     }
 
-    private static void deriveAll(SortedTree<Integer, String> tree, AtomicInteger computed) {
+    private static void deriveLeafSizes(SortedTree<Integer, String> tree, AtomicInteger computed) {
         for (Leaf<Integer, String> leaf : tree) {
-            Integer size = leaf.derived(Integer.class, each -> {
+            Integer size = leaf.computeIfAbsent(Integer.class, each -> {
                 computed.incrementAndGet();
                 return each.size();
             });
@@ -216,26 +216,26 @@ class SortedTreeTest {
     }
 
     @Test
-    void aLeafKeepsOneDerivedValueOfEachType() {
+    void leafCachesOneDerivedValuePerType() {
         Leaf<Integer, Integer> leaf = Leaf.of(1, 2);
-        leaf.derived(String.class, any -> "first");
-        leaf.derived(Integer.class, any -> 1);
+        leaf.computeIfAbsent(String.class, any -> "first");
+        leaf.computeIfAbsent(Integer.class, any -> 1);
 
-        assertThat(leaf.derived(String.class, any -> "second")).isEqualTo("first");
+        assertThat(leaf.computeIfAbsent(String.class, any -> "second")).isEqualTo("first");
     }
 
     @Test
-    void aFilterSharesTheLeavesThatItKeeps() {
+    void filterReusesFullyMatchingLeaves() {
         SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());
         for (int i = 0; i < 10_000; i++) {
             tree = tree.with(i, i);
         }
         Predicate<Integer> isKept = key -> key < 100 || (key > 5000 && key % 97 == 0);
 
-        SortedTree<Integer, Integer> part = tree.filter(isKept);
+        SortedTree<Integer, Integer> filtered = tree.filter(isKept);
 
-        assertThat(IntStream.range(0, 10_000)).allMatch(key -> (part.get(key) != null) == isKept.test(key));
-        assertThat(part.size()).isEqualTo(152);
-        assertThat(part.iterator().next()).isSameAs(tree.iterator().next());
+        assertThat(IntStream.range(0, 10_000)).allMatch(key -> (filtered.get(key) != null) == isKept.test(key));
+        assertThat(filtered.size()).isEqualTo(152);
+        assertThat(filtered.iterator().next()).isSameAs(tree.iterator().next());
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TreeCursorTest {
     @Test
-    void findsWhatTheTreeFindsInAnyOrder() {
+    void seekMatchesTreeLookupInAnyKeyOrder() {
         Random random = new Random(1);
         SortedTree<Integer, String> tree = SortedTree.empty(Comparator.<Integer>naturalOrder());
         for (int key : random.ints(1000, 0, 1000).toArray()) {
@@ -22,7 +22,7 @@ class TreeCursorTest {
             key = (key + step) % 1010;
             assertThat(cursor.seek(key)).isEqualTo(tree.get(key));
             if (tree.get(key) != null) {
-                int found = cursor.in(leaf ->
+                int found = cursor.elementAtCursor(leaf ->
                         IntStream.range(0, leaf.size()).mapToObj(leaf::key).toList());
                 assertThat(found).isEqualTo(key);
             }

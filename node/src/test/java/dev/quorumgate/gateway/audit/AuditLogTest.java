@@ -12,7 +12,7 @@ import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -31,47 +31,47 @@ class AuditLogTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
-    void listen() {
+    void attachLogAppender() {
         log.start();
         logger.setLevel(ch.qos.logback.classic.Level.INFO);
         logger.addAppender(log);
     }
 
     @AfterEach
-    void stopListening() {
+    void detachLogAppender() {
         logger.detachAppender(log);
     }
 
     @Test
-    void logsTheBeginningAndTheEndOfALargeWipe() {
+    void logsStartAndCompletionOfMultiStepWipe() {
         CompletableFuture<Outcome> lastStep = new CompletableFuture<>();
 
-        CompletableFuture<Outcome> wipe = append(
+        CompletableFuture<Outcome> wipe = appendWithStepOutcomes(
                 new Command.Wipe(),
                 CompletableFuture.completedFuture(new Outcome.Unfinished(7, 0, Outcome.ACCEPTED)),
                 lastStep);
-        assertThat(lines()).singleElement().asString().contains("wipe", "begun");
+        assertThat(auditLines()).singleElement().asString().contains("wipe", "begun");
         lastStep.complete(new Outcome.Accepted(9000, Optional.empty()));
 
         assertThat(wipe).isCompleted();
-        assertThat(lines()).hasSize(2).last().asString().contains("wipe", "done", "9000");
+        assertThat(auditLines()).hasSize(2).last().asString().contains("wipe", "done", "9000");
     }
 
     @Test
-    void logsThePartsOfARestoreThatIsInterrupted() {
+    void logsCompletedStepsOfInterruptedRestore() {
         Command restore = Command.Restore.of(
-                IntStream.range(0, 1200).mapToObj(i -> TestPushes.key("j" + i)).toList(), PushRules.CHECKED);
+                IntStream.range(0, 1200).mapToObj(i -> TestPushes.key("j" + i)).toList(), PushPolicy.CHECKED);
 
-        CompletableFuture<Outcome> outcome = append(
+        CompletableFuture<Outcome> outcome = appendWithStepOutcomes(
                 restore,
                 CompletableFuture.completedFuture(new Outcome.Restored(500, 0, "")),
                 CompletableFuture.failedFuture(new StoreFullException("the heap is full")));
 
         assertThat(outcome).isCompletedExceptionally();
-        assertThat(lines()).singleElement().asString().contains("restore", "done", "500");
+        assertThat(auditLines()).singleElement().asString().contains("restore", "done", "500");
     }
 
-    private static CompletableFuture<Outcome> append(
+    private static CompletableFuture<Outcome> appendWithStepOutcomes(
             Command command, CompletableFuture<Outcome> first, CompletableFuture<Outcome> second) {
         Iterator<CompletableFuture<Outcome>> outcomes = List.of(first, second).iterator();
         Client client = new Client(
@@ -80,14 +80,14 @@ class AuditLogTest {
                 ACTOR,
                 RequestLine.NONE,
                 Optional.empty(),
-                () -> Client.Waited.NONE,
+                () -> Client.WaitTimes.NONE,
                 () -> false,
                 Runnable::run);
         return new CommandAppender((step, waited, isWanted) -> outcomes.next()).append(client, command);
     }
 
     /** Returns only this test's audit log lines, because other tests write to the same logger. */
-    private List<String> lines() {
+    private List<String> auditLines() {
         synchronized (log) {
             return log.list.stream()
                     .map(event -> event.getKeyValuePairs().toString())

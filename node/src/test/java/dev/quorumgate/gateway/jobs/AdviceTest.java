@@ -36,7 +36,7 @@ class AdviceTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void anyOfferedRuleKeepsTheStateRight(int seed) {
+    void suggestedRuleKeepsJobStateCorrect(int seed) {
         Random random = new Random(seed);
         int hosts = 1 + random.nextInt(3);
         int daysAWeek = random.nextBoolean() ? 5 : 7;
@@ -47,18 +47,18 @@ class AdviceTest {
         boolean hasLaptop = hosts > 1 && random.nextBoolean();
         for (int day = 0; day < 52; day++) {
             for (int host = day < diesOn ? 0 : 1; host < hosts && day % 7 < daysAWeek; host++) {
-                run("h" + host, pings, states);
+                reportRun("h" + host, pings, states);
             }
             if (hasLaptop && day == diesOn) {
-                run("laptop", pings, /* states= */ false);
+                reportRun("laptop", pings, /* states= */ false);
             }
-            replica.pass(Duration.ofHours(12));
-            replica.store(List.of(TestPushes.put(TestPushes.key("clock"))));
-            List<Job.Advice> offered = advice();
-            if (day == advisedOn && !offered.isEmpty()) {
+            replica.advanceTime(Duration.ofHours(12));
+            replica.applyAll(List.of(TestPushes.put(TestPushes.key("clock"))));
+            List<Job.Advice> suggestions = advice();
+            if (day == advisedOn && !suggestions.isEmpty()) {
                 Job.State before = job().state();
                 replica.run(TestRules.set(
-                        "rules:\n" + offered.get(random.nextInt(offered.size())).rule()));
+                        "rules:\n" + suggestions.get(random.nextInt(suggestions.size())).rule()));
                 assertThat(job().state()).isEqualTo(before);
             }
             if (day < diesOn) {
@@ -67,16 +67,16 @@ class AdviceTest {
             } else if (day - 5 > diesOn) {
                 assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
             }
-            replica.pass(Duration.ofHours(12));
+            replica.advanceTime(Duration.ofHours(12));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"aaaaaaaabbbb, false", "aaaaaaaabbbb, true", "ababababbbbb, true"})
-    void hostsThatTakeTurnsCanBeMerged(String hosts, boolean pings) {
+    void suggestedRuleMergesAlternatingHosts(String hosts, boolean pings) {
         for (int day = 0; day < hosts.length(); day++) {
-            replica.pass(Duration.ofDays(1));
-            run("vm-" + hosts.charAt(day), pings, /* states= */ pings);
+            replica.advanceTime(Duration.ofDays(1));
+            reportRun("vm-" + hosts.charAt(day), pings, /* states= */ pings);
         }
         assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
 
@@ -86,18 +86,18 @@ class AdviceTest {
     }
 
     @Test
-    void theIntervalOfAWeekdayJobCoversItsWeekend() {
+    void suggestedIntervalForWeekdayJobCoversWeekend() {
         for (int day = 0; day < 18; day++) {
-            replica.pass(Duration.ofDays(1));
+            replica.advanceTime(Duration.ofDays(1));
             if (day % 7 < 5) {
-                run("x", /* pings= */ true, /* states= */ false);
+                reportRun("x", /* pings= */ true, /* states= */ false);
             }
         }
 
         assertThat(advice()).extracting(Job.Advice::parameter).containsExactly("expected_every=3d");
     }
 
-    private void run(String host, boolean pings, boolean states) {
+    private void reportRun(String host, boolean pings, boolean states) {
         GroupingKey key = TestPushes.key("a", "instance", host);
         if (pings) {
             replica.run(new Command.Ping(
@@ -113,7 +113,7 @@ class AdviceTest {
                     StoreLimits.UNLIMITED,
                     "test"));
         } else {
-            replica.store(List.of(TestPushes.put(key)));
+            replica.applyAll(List.of(TestPushes.put(key)));
         }
     }
 
@@ -126,6 +126,6 @@ class AdviceTest {
     }
 
     private Job job() {
-        return new JobEvaluator(replica.view(), Permissions.ALL, now()).job("a").orElseThrow();
+        return new JobEvaluator(replica.view(), Permissions.ALL, now()).findJob("a").orElseThrow();
     }
 }

@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.address.KeyPatterns;
+import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.apply.TestPushes;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,9 +30,9 @@ class CheckKeyTest {
         "port, 5432, 5432",
         "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"
     })
-    void aGeneratedPartBecomesAStar(String name, String value, String lasting) {
-        assertThat(KeyPatterns.address(TestPushes.key("a", name, value)).asMap().get(name))
-                .isEqualTo(lasting);
+    void replacesGeneratedIdWithWildcard(String name, String value, String expected) {
+        assertThat(KeyPatterns.toCheckKey(TestPushes.key("a", name, value)).asMap().get(name))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -45,7 +45,7 @@ class CheckKeyTest {
                 "postgres-primary-0",
                 "web-production-blue1"
             })
-    void aChosenNameStays(String value) {
-        assertThat(KeyPatterns.lastingPart(new Label("instance", value))).isEqualTo(value);
+    void keepsUserChosenLabelValue(String value) {
+        assertThat(KeyPatterns.maskGeneratedName(new Label("instance", value))).isEqualTo(value);
     }
 }

@@ -3,7 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,13 +87,13 @@ class CheckPatternsTest {
             """;
 
     private static final int NIGHTS = 10;
-    private static JobScene scene;
+    private static JobFixture scene;
 
     private final Instant lastNight = Instant.now().minus(Duration.ofHours(9));
     private Instant time = Instant.EPOCH;
     private int pods;
 
-    enum Source {
+    enum ResultSource {
         PING,
         CONDITION,
         PROCESS,
@@ -102,7 +102,7 @@ class CheckPatternsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
     }
 
     @AfterAll
@@ -113,124 +113,124 @@ class CheckPatternsTest {
     static Stream<Arguments> cases() {
         return TABLE.lines()
                 .map(line -> line.split(" +\\| ", -1))
-                .flatMap(row -> Stream.of(Source.values())
+                .flatMap(row -> Stream.of(ResultSource.values())
                         // Only a ping reports a start.
-                        .filter(source -> source == Source.PING || !row[1].endsWith("DD"))
+                        .filter(source -> source == ResultSource.PING || !row[1].endsWith("DD"))
                         .flatMap(source -> Stream.of(false, true)
                                 .map(expires -> Arguments.of(
                                         row[0], source, expires, row[1], row[2], Integer.valueOf(row[3]), row[4]))));
     }
 
     /** Returns a sample of the cases that covers every pattern, while varying the result source and group expiry. */
-    static Stream<Arguments> someCases() {
-        List<Arguments> all = cases().toList();
-        return IntStream.range(0, all.size()).filter(i -> i % 7 == 0).mapToObj(all::get);
+    static Stream<Arguments> sampledCases() {
+        List<Arguments> allCases = cases().toList();
+        return IntStream.range(0, allCases.size()).filter(i -> i % 7 == 0).mapToObj(allCases::get);
     }
 
     @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
-    @MethodSource("someCases")
-    void aSelectionIsRight(
-            String name, Source source, boolean expires, String senders, String state, int alerts, String strip)
+    @MethodSource("sampledCases")
+    void sampledPatternsShowExpectedJobState(
+            String name, ResultSource source, boolean expires, String senders, String state, int alerts, String timeline)
             throws IOException {
-        allPlacesShowTheRightState(name, source, expires, senders, state, alerts, strip);
+        apiMetricsAndCliShowExpectedJobState(name, source, expires, senders, state, alerts, timeline);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
     @MethodSource("cases")
-    void allPlacesShowTheRightState(
-            String name, Source source, boolean expires, String senders, String state, int alerts, String strip)
+    void apiMetricsAndCliShowExpectedJobState(
+            String name, ResultSource source, boolean expires, String senders, String state, int alerts, String timeline)
             throws IOException {
-        String nights = play(source, expires, senders);
+        String nights = simulateNights(source, expires, senders);
 
-        JsonNode job = scene.get("jobs?job=etl").at("/jobs/0");
+        JsonNode job = scene.getJson("jobs?job=etl").at("/jobs/0");
         assertThat(job.path("state").asText()).as(name).isEqualTo(state);
         assertThat(job.get("group_count").asInt() == 0).isEqualTo(expires);
-        assertThat(marksOf(job)).endsWith(strip);
+        assertThat(formatTimeline(job)).endsWith(timeline);
         // A refused push explains the missed run after it, so there is only one alert.
-        assertThat(scene.samples("quorumgate_job_problem"))
-                .hasSize(source == Source.REFUSAL && state.equals("failing") ? 1 : alerts);
-        assertThat(counts())
+        assertThat(scene.scrapeSamples("quorumgate_job_problem"))
+                .hasSize(source == ResultSource.REFUSAL && state.equals("failing") ? 1 : alerts);
+        assertThat(scrapeRunCounts())
                 .containsExactly(
-                        source == Source.REFUSAL ? 0 : count(nights, "XRL"), count(nights, ".RL"), count(nights, "D"));
-        JsonNode listed = scene.cli("etl");
-        assertThat(listed.get("state").asText()).isEqualTo(state);
-        assertThat(marksOf(listed)).isEqualTo(marksOf(job));
-        assertThat(listed.get("checks").findValuesAsText("state"))
+                        source == ResultSource.REFUSAL ? 0 : countOutcomes(nights, "XRL"), countOutcomes(nights, ".RL"), countOutcomes(nights, "D"));
+        JsonNode cliJob = scene.fetchJobViaCli("etl");
+        assertThat(cliJob.get("state").asText()).isEqualTo(state);
+        assertThat(formatTimeline(cliJob)).isEqualTo(formatTimeline(job));
+        assertThat(cliJob.get("checks").findValuesAsText("state"))
                 .contains(state)
                 .isEqualTo(job.get("checks").findValuesAsText("state"));
     }
 
     /** Simulates all nightly runs, and returns their concatenated outcome symbols. */
-    private String play(Source source, boolean expires, String senders) throws IOException {
+    private String simulateNights(ResultSource source, boolean expires, String senders) throws IOException {
         scene.server.log.clear();
-        scene.at(lastNight.minus(Duration.ofDays(NIGHTS)))
-                .rules(
+        scene.atTime(lastNight.minus(Duration.ofDays(NIGHTS)))
+                .applyRules(
                         "rules: [{match: '{}', failed_when: 'ok == 0', resource_labels: [instance, env, db, ns, pod, node, attempt, agent, build, team, ds, branch, job_id, ci_job_id]"
                                 + (expires ? ", expire_after: 1s, keep_push_time: 0s" : "") + "}]");
-        StringBuilder all = new StringBuilder();
+        StringBuilder outcomes = new StringBuilder();
         for (int night = 0; night < NIGHTS; night++) {
             time = lastNight.minus(Duration.ofDays(NIGHTS - 1 - night));
             for (String sender : senders.split("; ", -1)) {
                 String[] parts = (sender + " ").split(" ", -1);
-                char fate = parts[1].charAt(night);
-                all.append(fate);
+                char outcome = parts[1].charAt(night);
+                outcomes.append(outcome);
                 for (char attempt :
-                        (fate == 'R' || fate == 'L' ? "X." : fate == '_' ? "" : String.valueOf(fate)).toCharArray()) {
+                        (outcome == 'R' || outcome == 'L' ? "X." : outcome == '_' ? "" : String.valueOf(outcome)).toCharArray()) {
                     String labels = parts[0].replace("SLOT", "" + (29_000_000 + 1440 * night))
                             .replace("POD", "x" + (2000 + pods++))
                             .replace("NIGHT", "" + night);
-                    time = time.plus(Duration.ofHours(fate == 'L' && attempt == '.' ? 14 : 0));
-                    run(source, labels, attempt, "?expected_every=1d&" + parts[2]);
+                    time = time.plus(Duration.ofHours(outcome == 'L' && attempt == '.' ? 14 : 0));
+                    reportRun(source, labels, attempt, "?expected_every=1d&" + parts[2]);
                 }
             }
-            scene.expire();
+            scene.expireGroups();
         }
-        return all.toString();
+        return outcomes.toString();
     }
 
-    private void run(Source source, String labels, char fate, String settings) throws IOException {
+    private void reportRun(ResultSource source, String labels, char outcome, String settings) throws IOException {
         String path = "/job/etl/" + labels;
-        later().get("/ping" + path + (source == Source.PING ? "/start" : "/log") + settings);
-        if (fate == 'D') {
+        advanceClock().get("/ping" + path + (source == ResultSource.PING ? "/start" : "/log") + settings);
+        if (outcome == 'D') {
             return;
         }
         switch (source) {
-            case PING -> later().get("/ping" + path + (fate == '.' ? "/0" : "/1"));
+            case PING -> advanceClock().get("/ping" + path + (outcome == '.' ? "/0" : "/1"));
             case PROCESS ->
-                scene.export(
+                scene.exportOkGauge(
                         labels.replaceAll("([^/]+)/([^/]+)/?", "$1=$2 ") + "service.name=etl",
                         time.plusSeconds(1),
-                        fate == '.' ? 1 : 0);
-            case REFUSAL -> later().post("/metrics" + path, fate == '.' ? "ok 1\n" : "ok no\n");
+                        outcome == '.' ? 1 : 0);
+            case REFUSAL -> advanceClock().post("/metrics" + path, outcome == '.' ? "ok 1\n" : "ok no\n");
             case CONDITION -> {
                 if (labels.startsWith("attempt")) {
-                    later().post("/metrics" + path, "step 1\n");
+                    advanceClock().post("/metrics" + path, "step 1\n");
                 }
-                later().post("/metrics" + path, fate == '.' ? "ok 1\n" : "ok 0\n");
+                advanceClock().post("/metrics" + path, outcome == '.' ? "ok 1\n" : "ok 0\n");
             }
         }
     }
 
-    private TestServer later() {
+    private TestServer advanceClock() {
         time = time.plusSeconds(20);
-        return scene.at(time);
+        return scene.atTime(time);
     }
 
-    private static String marksOf(JsonNode job) {
+    private static String formatTimeline(JsonNode job) {
         return job.get("runs").findValuesAsText("result").stream()
                 .map(Map.of("ok", ".", "failed", "X", "missed", "_")::get)
                 .collect(Collectors.joining());
     }
 
     /** Returns the numbers of failed, successful and unfinished runs. */
-    private static List<Integer> counts() throws IOException {
-        return scene.samples("quorumgate_job_runs_total").stream()
+    private static List<Integer> scrapeRunCounts() throws IOException {
+        return scene.scrapeSamples("quorumgate_job_runs_total").stream()
                 .map(line -> Integer.valueOf(line.replaceFirst(".* ", "")))
                 .toList();
     }
 
-    private static int count(String nights, String fates) {
-        return (int) nights.chars().filter(fate -> fates.indexOf(fate) >= 0).count();
+    private static int countOutcomes(String nights, String outcomes) {
+        return (int) nights.chars().filter(outcome -> outcomes.indexOf(outcome) >= 0).count();
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that the settings, run counts and failures of one check do not affect the job's other checks. */
 @Tag("slow")
 class ChecksTest {
-    private JobScene scene;
+    private JobFixture scene;
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
-        server = scene.ago("999H");
+        scene = new JobFixture(TestServer.builder());
+        server = scene.backdate("999H");
     }
 
     @AfterEach
@@ -43,27 +43,27 @@ class ChecksTest {
     }
 
     private void ping(String ago, String path) throws IOException {
-        assertThat(scene.ago(ago).get("/ping/job/a" + path).text()).isEqualTo("OK");
+        assertThat(scene.backdate(ago).get("/ping/job/a" + path).text()).isEqualTo("OK");
     }
 
     private Job job() {
-        return new JobEvaluator(server.log.latest(), Permissions.ALL, Instant.now())
-                .job("a")
+        return new JobEvaluator(server.log.latestView(), Permissions.ALL, Instant.now())
+                .findJob("a")
                 .orElseThrow();
     }
 
     private List<String> alerts() throws IOException {
-        return scene.samples("quorumgate_job_problem");
+        return scene.scrapeSamples("quorumgate_job_problem");
     }
 
-    private String counts() throws IOException {
-        return scene.samples("quorumgate_job_runs_total").stream()
+    private String scrapeRunCounts() throws IOException {
+        return scene.scrapeSamples("quorumgate_job_runs_total").stream()
                 .map(line -> line.replaceAll(".*result=|[\"}]", ""))
                 .collect(Collectors.joining(", "));
     }
 
     @Test
-    void aNightlyScheduleDoesNotReplaceAnHourlyOne() throws IOException {
+    void checksOfSameJobKeepSeparateSchedules() throws IOException {
         ping("5H", "/kind/hourly?expected_every=1h");
         ping("1M", "/kind/nightly?expected_every=1d");
 
@@ -75,13 +75,13 @@ class ChecksTest {
     }
 
     @Test
-    void aSilentHostWithPlainPushesRaisesOnlyALearnedAlert() throws IOException {
+    void overdueHostWithLearnedScheduleRaisesInfoAlert() throws IOException {
         for (int hours = 12; hours >= 0; hours--) {
             for (String host : hours > 3 ? List.of("x", "y") : List.of("y")) {
-                scene.ago(hours + "H").put("/metrics/job/a/instance/" + host, "m 1\n");
+                scene.backdate(hours + "H").put("/metrics/job/a/instance/" + host, "m 1\n");
             }
         }
-        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
         assertThat(alerts())
                 .singleElement()
                 .asString()
@@ -89,21 +89,21 @@ class ChecksTest {
         List<Job.Advice> advice = job().checks().get(0).advice();
         assertThat(advice).extracting(Job.Advice::parameter).containsExactly("expected_every=1h");
 
-        server.rules("rules:\n" + advice.get(0).rule());
+        server.applyRules("rules:\n" + advice.get(0).rule());
         assertThat(alerts()).singleElement().asString().doesNotContain("learned");
 
         List<String> withoutRule = List.of("pushed_instance=\"x\"", "severity=\"info\"");
-        server.rules("rules: [{match: '{}', expected_every: 1h, labels: {severity: page}}]");
-        assertThat(scene.states()).containsExactly("a overdue");
+        server.applyRules("rules: [{match: '{}', expected_every: 1h, labels: {severity: page}}]");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
         assertThat(alerts()).singleElement().asString().contains(withoutRule);
 
-        server.rules("rules: [{match: '{}', expected_every: 1d}]");
+        server.applyRules("rules: [{match: '{}', expected_every: 1d}]");
         assertThat(alerts()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void aRuleDoesNotHideAHostThatHasStatedItsSchedule(int runs) throws IOException {
+    void ruleDoesNotHideOverdueHostWithPingSchedule(int runs) throws IOException {
         for (int hours = 9; hours >= 0; hours--) {
             for (String host : hours > 9 - runs ? List.of("x", "y") : List.of("y")) {
                 ping(hours + "H", "/instance/" + host + "?expected_every=1h");
@@ -111,25 +111,25 @@ class ChecksTest {
         }
         List<String> withoutRule = alerts();
 
-        server.rules("rules: [{match: '{}', expected_every: 1h}]");
+        server.applyRules("rules: [{match: '{}', expected_every: 1h}]");
 
-        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
         assertThat(alerts()).hasSize(1).isEqualTo(withoutRule);
     }
 
     @ParameterizedTest
     @CsvSource({"instance/x, instance/y, run_labels: []", "env/x/build/N, env/y/build/N, run_labels: [build]"})
-    void applyingASharedScheduleNamesTheSetting(String one, String other, String setting, @TempDir Path directory)
+    void applyingSharedScheduleSuggestsRunLabels(String firstPath, String secondPath, String setting, @TempDir Path directory)
             throws IOException {
         for (String hours : List.of("3", "2")) {
-            ping(hours + "H", "/" + one.replace("N", hours));
-            ping(hours + "H", "/" + other.replace("N", hours));
+            ping(hours + "H", "/" + firstPath.replace("N", hours));
+            ping(hours + "H", "/" + secondPath.replace("N", hours));
         }
         List<Boolean> warned = new ArrayList<>();
         for (String added : List.of("", setting, "each_group: false")) {
             Path file = Files.writeString(
                     directory.resolve("rules.yml"), "rules: [{match: '{}', expected_every: 1h, " + added + "}]");
-            warned.add(scene.command("rules", "apply", file.toString())
+            warned.add(scene.runCli("rules", "apply", file.toString())
                     .err()
                     .contains("to alert on each, add " + setting));
         }
@@ -138,36 +138,36 @@ class ChecksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"build=1", "ds=2026-03-01"})
-    void anIdWithoutItsStarRetiresThatRun(String label) throws IOException {
+    void retiringExactRunIdRemovesOnlyMatchingGroup(String label) throws IOException {
         ping("2H", "/" + label.replace('=', '/').replaceFirst("1$", "2"));
         ping("1H", "/" + label.replace('=', '/') + "/1");
 
-        assertThat(scene.command("job", "retire", "a", "-g", label).exitCode()).isZero();
+        assertThat(scene.runCli("job", "retire", "a", "-g", label).exitCode()).isZero();
 
-        assertThat(job().groups()).isEqualTo(1);
+        assertThat(job().groupCount()).isEqualTo(1);
         assertThat(alerts()).isEmpty();
     }
 
     @Test
-    void anyGroupMeetsARuleUntilThatHasRunLabels() throws IOException {
-        server.rules("rules: [{match: '{}', expected_every: 1h}]");
-        scene.ago("5H").put("/metrics/job/a/env/prod", "m 1\n");
-        scene.ago("4H").put("/metrics/job/a/env/prod", "m 1\n");
-        scene.ago("1M").put("/metrics/job/a/env/staging", "m 1\n");
-        assertThat(scene.states()).containsExactly("a ok");
-        assertThat(job().checks()).extracting(Job.CheckState::isSilent).containsExactly(true, false);
+    void anyGroupSatisfiesScheduleUnlessRuleSetsRunLabels() throws IOException {
+        server.applyRules("rules: [{match: '{}', expected_every: 1h}]");
+        scene.backdate("5H").put("/metrics/job/a/env/prod", "m 1\n");
+        scene.backdate("4H").put("/metrics/job/a/env/prod", "m 1\n");
+        scene.backdate("1M").put("/metrics/job/a/env/staging", "m 1\n");
+        assertThat(scene.jobStates()).containsExactly("a ok");
+        assertThat(job().checks()).extracting(Job.CheckState::hasMissedSharedSchedule).containsExactly(true, false);
 
-        server.rules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
-        assertThat(scene.states()).containsExactly("a overdue");
+        server.applyRules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
     }
 
     @ParameterizedTest
     @CsvSource({"'', 4", "pod, 4", "'', 250", "pod, 250"})
-    void completingTheListMergesTheChecksOfOldRuns(String incomplete, int runs) throws IOException {
+    void addingRunLabelsMergesChecksOfOldRuns(String incomplete, int runs) throws IOException {
         for (int run = runs; run > 0; run--) {
             ping(run + "H", "/pod/p" + run + "/build/" + run + "/0?expected_every=1h&run_labels=" + incomplete);
         }
-        assertThat(scene.states()).containsExactly("a overdue");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
 
         ping("1M", "/pod/p0/build/0/0?expected_every=1h&run_labels=pod,build");
 
@@ -176,7 +176,7 @@ class ChecksTest {
     }
 
     @Test
-    void shorteningTheListDoesNotBringBackWildcards() throws IOException {
+    void emptyingRunLabelsDoesNotRestoreAutomaticGrouping() throws IOException {
         ping("3M", "/tenant/3f9a0c17be21/1?run_labels=tenant");
         ping("2M", "/tenant/3f9a0c17be22?run_labels=tenant");
         ping("1M", "/tenant/3f9a0c17be23?run_labels=");
@@ -187,10 +187,10 @@ class ChecksTest {
 
     @ParameterizedTest
     @CsvSource({"'', OK", "run_labels: [], FAILING", "run_labels: [host_name], OK"})
-    void newOtlpHostsClearAFailureUnlessRunLabelsOmitsTheHost(String setting, Job.State state) throws IOException {
-        server.rules("rules: [{match: '{}', expected_every: 1d, failed_when: 'ok == 0', " + setting + "}]");
+    void newOtlpHostsClearFailureUnlessRunLabelsOmitsHost(String setting, Job.State state) throws IOException {
+        server.applyRules("rules: [{match: '{}', expected_every: 1d, failed_when: 'ok == 0', " + setting + "}]");
         for (int host = 0; host < 3; host++) {
-            scene.export(
+            scene.exportOkGauge(
                     "service.name=a host.name=db-" + host,
                     Instant.now().minus(Duration.ofHours(50 - 24L * host)),
                     host);
@@ -200,7 +200,7 @@ class ChecksTest {
     }
 
     @Test
-    void aPingJoinsAndSplitsChecks() throws IOException {
+    void runLabelsInPingMergeAndSplitChecks() throws IOException {
         ping("3M", "/agent/x/1");
         ping("2M", "/agent/y?run_labels=agent");
         assertThat(job().checkCount()).isEqualTo(1);
@@ -210,13 +210,13 @@ class ChecksTest {
     }
 
     @Test
-    void aMisspelledRunLabelGetsAWarning() throws IOException {
+    void warnsAboutMisspelledRunLabel() throws IOException {
         assertThat(server.get("/ping/job/a/instance/x?run_labels=instnace").text())
                 .contains("warning: run_labels names no label");
     }
 
     @Test
-    void aOneOffShowsTheScheduleThatOthersMeet() throws IOException {
+    void oneOffCheckIsOkWhileOtherChecksMeetSchedule() throws IOException {
         ping("3H", "/instance/laptop?expected_every=1h");
         ping("1H", "/instance/x?expected_every=1h");
         ping("1M", "/instance/x");
@@ -229,7 +229,7 @@ class ChecksTest {
     }
 
     @Test
-    void aHostIsOnlyShown() throws IOException {
+    void hostParameterDoesNotCreateSeparateCheck() throws IOException {
         ping("2M", "/1?host=x");
         assertThat(alerts()).singleElement().asString().contains("host=\\\"x\\\"");
 
@@ -239,29 +239,29 @@ class ChecksTest {
     }
 
     @Test
-    void podsThatOverlapAreOneRun() throws IOException {
+    void overlappingPodsCountAsSingleRun() throws IOException {
         ping("9M", "/pod/a-29000000-x7k2p/start");
         ping("8M", "/pod/a-29000000-b4n8q/start");
         ping("7M", "/pod/a-29000000-x7k2p/1");
         ping("6M", "/pod/a-29000000-b4n8q/0");
 
         assertThat(job().state()).isEqualTo(Job.State.FAILING);
-        assertThat(scene.strip("a")).isEqualTo("failed:120");
+        assertThat(scene.runTimeline("a")).isEqualTo("failed:120");
     }
 
     @Test
-    void onlyAPushOfTheNextPodEndsTheRefusalOfOneThatWasNeverStored() throws IOException {
-        scene.ago("3M").put("/metrics/job/a/pod/a-29000000-x7k2p", "m one\n");
+    void refusalOfUnstoredPodIsClearedByNextPushNotByPing() throws IOException {
+        scene.backdate("3M").put("/metrics/job/a/pod/a-29000000-x7k2p", "m one\n");
         ping("2M", "/pod/a-29000001-b4n8q");
         assertThat(alerts()).hasSize(1);
 
-        scene.ago("1M").put("/metrics/job/a/pod/a-29000001-b4n8q", "m 1\n");
+        scene.backdate("1M").put("/metrics/job/a/pod/a-29000001-b4n8q", "m 1\n");
         server.delete("/metrics/job/a/pod/a-29000001-b4n8q");
         assertThat(alerts()).isEmpty();
     }
 
     @Test
-    void buildsCountTogetherForFailAfterAndTwoGoodOnesEndTheirFailures() throws IOException {
+    void buildsShareFailAfterCountAndClearAfterTwoSuccesses() throws IOException {
         List<Integer> alerts = new ArrayList<>();
         for (int build = 1; build <= 4; build++) {
             ping(9 - build + "S", "/instance/build-" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
@@ -269,64 +269,64 @@ class ChecksTest {
         }
         assertThat(alerts).containsExactly(0, 2, 0, 0);
 
-        server.rules("rules: [{match: '{}', fail_after: 1}]");
+        server.applyRules("rules: [{match: '{}', fail_after: 1}]");
         assertThat(alerts()).isEmpty();
     }
 
     @Test
-    void theProcessesOfOtherHostsDoNotEndAFailure() throws IOException {
-        server.rules("rules: [{match: '{}', failed_when: 'ok == 0', expected_every: 1d}]");
+    void exportsFromOtherHostsDoNotClearFailure() throws IOException {
+        server.applyRules("rules: [{match: '{}', failed_when: 'ok == 0', expected_every: 1d}]");
         for (int host = 0; host < 30; host++) {
-            scene.export(
+            scene.exportOkGauge(
                     "service.name=a host.name=db-" + host, Instant.now().minusSeconds(100 - host), Math.min(host, 1));
         }
         assertThat(job().failure().map(FailureCause::host)).contains("db-0");
         assertThat(job().checks().get(0).advice()).isEmpty();
 
-        scene.export("service.name=a host.name=db-0", Instant.now(), 1);
+        scene.exportOkGauge("service.name=a host.name=db-0", Instant.now(), 1);
         assertThat(job().failure()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/start", "/log"})
-    void aRunThatExportsAndThenFailsCountsOnce(String first) throws IOException {
-        ping("3S", first);
-        scene.export("service.name=a", Instant.now().minusSeconds(2), 1);
+    void runWithExportAndFailurePingCountsOnce(String firstPing) throws IOException {
+        ping("3S", firstPing);
+        scene.exportOkGauge("service.name=a", Instant.now().minusSeconds(2), 1);
         ping("0S", "/1");
 
-        assertThat(counts()).isEqualTo("failed 1, ok 0, unfinished 0");
+        assertThat(scrapeRunCounts()).isEqualTo("failed 1, ok 0, unfinished 0");
         assertThat(job().runs()).extracting(PastRun::result).containsExactly(PastRun.Result.FAILED);
     }
 
     @Test
-    void aRunCountsWithItsWorstResult() throws IOException {
-        server.rules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
+    void runIsCountedWithWorstResult() throws IOException {
+        server.applyRules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
         for (int run = 0; run < 4; run++) {
-            scene.ago(9 - run + "H1S").put("/metrics/job/a", "ok " + run / 2 + "\n");
+            scene.backdate(9 - run + "H1S").put("/metrics/job/a", "ok " + run / 2 + "\n");
             ping(9 - run + "H", "/" + run % 2);
         }
         ping("3H", "/start?max_duration=1m");
         ping("2H", "/0");
 
-        assertThat(counts()).isEqualTo("failed 3, ok 1, unfinished 1");
-        assertThat(scene.strip("a")).startsWith("failed failed ok failed");
+        assertThat(scrapeRunCounts()).isEqualTo("failed 3, ok 1, unfinished 1");
+        assertThat(scene.runTimeline("a")).startsWith("failed failed ok failed");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anEmptyPostIsNoRun(boolean isSum) throws IOException {
-        server.rules("rules: [{match: '{}', expected_every: 1h, failed_when: 'errors_total > 0', aggregate: " + isSum
+    void emptyPostDoesNotCountAsRun(boolean aggregates) throws IOException {
+        server.applyRules("rules: [{match: '{}', expected_every: 1h, failed_when: 'errors_total > 0', aggregate: " + aggregates
                 + "}]");
-        scene.ago("3H").post("/metrics/job/a", "errors_total 1\n");
-        scene.ago("1M").post("/metrics/job/a", "");
+        scene.backdate("3H").post("/metrics/job/a", "errors_total 1\n");
+        scene.backdate("1M").post("/metrics/job/a", "");
 
         assertThat(alerts()).hasSize(2);
-        assertThat(scene.strip("a")).isEqualTo("failed missed missed");
+        assertThat(scene.runTimeline("a")).isEqualTo("failed missed missed");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/build/", "/instance/build-", "/agent/x/build/"})
-    void oldBuildsFollowANewScheduleAndMayPingTwice(String build) throws IOException {
+    void oldBuildsFollowNewScheduleEvenAfterTwoPings(String build) throws IOException {
         ping("50H", build + "1?expected_every=1h");
         ping("49H59M", build + "1/1");
         ping("26H", build + "2?expected_every=1d");
@@ -336,7 +336,7 @@ class ChecksTest {
     }
 
     @Test
-    void numberedHostsAreNoBuilds() throws IOException {
+    void numberedHostsAreNotTreatedAsBuilds() throws IOException {
         for (int host = 1; host <= 3; host++) {
             ping(9 - host + "S", "/instance/web-100" + host + (host == 1 ? "/1" : "/0"));
         }
@@ -344,18 +344,18 @@ class ChecksTest {
     }
 
     @Test
-    void onlyAPushOfAnotherAgentEndsARefusal() throws IOException {
-        scene.ago("4M").put("/metrics/job/a/agent/y", "m 1\n");
-        scene.ago("3M").put("/metrics/job/a/agent/x", "m one\n");
+    void refusalIsClearedByOtherAgentsPushNotByPing() throws IOException {
+        scene.backdate("4M").put("/metrics/job/a/agent/y", "m 1\n");
+        scene.backdate("3M").put("/metrics/job/a/agent/x", "m one\n");
         ping("2M", "/agent/y?run_labels=agent");
         assertThat(alerts()).hasSize(1);
 
-        scene.ago("1M").put("/metrics/job/a/agent/y", "m 1\n");
+        scene.backdate("1M").put("/metrics/job/a/agent/y", "m 1\n");
         assertThat(alerts()).isEmpty();
     }
 
     @Test
-    void aPodThatHangsBesideAGoodOneFails() throws IOException {
+    void hungPodFailsDespiteSuccessfulParallelPod() throws IOException {
         ping("3H1S", "/pod/a-29000000-x7k2p/start?max_duration=1h");
         ping("3H", "/pod/a-29000000-b4n8q/start");
         ping("2H59M", "/pod/a-29000000-b4n8q/0");
@@ -364,20 +364,20 @@ class ChecksTest {
     }
 
     @Test
-    void anyLaterProcessEndsAFailureWithoutAHost() throws IOException {
-        server.rules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
-        scene.export("service.name=a", Instant.now().minusSeconds(9), 0);
+    void failureWithoutHostIsClearedByAnyLaterProcess() throws IOException {
+        server.applyRules("rules: [{match: '{}', failed_when: 'ok == 0'}]");
+        scene.exportOkGauge("service.name=a", Instant.now().minusSeconds(9), 0);
         assertThat(alerts()).hasSize(1);
 
-        scene.export("service.name=a host.name=x", Instant.now(), 1);
+        scene.exportOkGauge("service.name=a host.name=x", Instant.now(), 1);
         assertThat(alerts()).isEmpty();
     }
 
     @Test
-    void aJobThatDeletesItsOwnGroupEndsNoOtherFailure() throws IOException {
-        server.rules("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]");
+    void deletingStoredGroupKeepsFailureOfOtherCheck() throws IOException {
+        server.applyRules("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]");
         ping("2M", "/instance/x/1");
-        scene.expire();
+        scene.expireGroups();
         ping("1M", "");
         server.delete("/metrics/job/a");
         assertThat(alerts()).hasSize(1);
@@ -387,8 +387,8 @@ class ChecksTest {
     }
 
     @Test
-    void twoRulesForOneJobHaveAnAlertEach() throws IOException {
-        server.rules(
+    void twoRulesForSameJobRaiseSeparateAlerts() throws IOException {
+        server.applyRules(
                 "rules: [{match: 'i=~\"x.\"', expected_every: 1h, labels: {team: x}}, {match: '{}', expected_every: 1h, labels: {team: y}}]");
         for (String host : List.of("x1", "x2", "y1", "y2")) {
             ping("3H", "/i/" + host);
@@ -397,7 +397,7 @@ class ChecksTest {
     }
 
     @Test
-    void theOfferedRuleForOneCronJobIsNotMetByAnother() throws IOException {
+    void ruleSuggestedForCronJobIgnoresOtherCronJobs() throws IOException {
         for (int hours = 12; hours >= 0; hours--) {
             for (String name : hours > 3 ? List.of("x", "y") : List.of("y")) {
                 ping(hours + "H", "/pod/" + name + "-" + (29_000_900 - 60 * hours) + "-x7k2p");
@@ -405,7 +405,7 @@ class ChecksTest {
         }
         List<Job.Advice> advice = job().checks().get(0).advice();
 
-        server.rules("rules:\n" + advice.get(advice.size() - 1).rule());
+        server.applyRules("rules:\n" + advice.get(advice.size() - 1).rule());
 
         assertThat(alerts()).singleElement().asString().contains("x-*").doesNotContain("learned");
     }

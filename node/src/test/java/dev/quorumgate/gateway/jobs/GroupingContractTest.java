@@ -19,48 +19,48 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class GroupingContractTest {
-    private static final List<IntFunction<String>> SPELLINGS = RandomHistory.SPELLINGS;
+    private static final List<IntFunction<String>> VALUE_FORMATS = RandomHistory.VALUE_FORMATS;
 
     @Test
     void renamingLabelValuesChangesNoStateWithRunLabels() {
         for (int seed = 0; seed < 60; seed++) {
-            List<Object> plain = states(seed, 0, /* setsRunLabels= */ true);
-            for (int spelling = 1; spelling < SPELLINGS.size(); spelling++) {
-                assertThat(states(seed, spelling, /* setsRunLabels= */ true))
+            List<Object> baseline = simulateStates(seed, 0, /* setsRunLabels= */ true);
+            for (int valueFormat = 1; valueFormat < VALUE_FORMATS.size(); valueFormat++) {
+                assertThat(simulateStates(seed, valueFormat, /* setsRunLabels= */ true))
                         .as(
                                 "seed %d with values like %s",
-                                seed, SPELLINGS.get(spelling).apply(0))
-                        .isEqualTo(plain);
+                                seed, VALUE_FORMATS.get(valueFormat).apply(0))
+                        .isEqualTo(baseline);
             }
         }
     }
 
     @Test
-    void renamingLabelValuesCanChangeAStateWithoutRunLabels() {
+    void renamingLabelValuesCanChangeStateWithoutRunLabels() {
         assertThat(IntStream.range(0, 10))
-                .anyMatch(seed -> !states(seed, 0, /* setsRunLabels= */ false)
-                        .equals(states(seed, 3, /* setsRunLabels= */ false)));
+                .anyMatch(seed -> !simulateStates(seed, 0, /* setsRunLabels= */ false)
+                        .equals(simulateStates(seed, 3, /* setsRunLabels= */ false)));
     }
 
     /**
-     * Compares with a golden file that holds the output of {@link #summary} at revision 98b25ce8. Do not regenerate the
+     * Compares with a golden file that holds the output of {@link #summarizeHistory} at revision 98b25ce8. Do not regenerate the
      * file with a later revision.
      */
     @Test
-    void automaticGroupingGivesTheRecordedStatesAndAlerts() throws IOException {
-        assertThat(IntStream.range(0, 128).mapToObj(GroupingContractTest::summary))
+    void automaticGroupingMatchesRecordedStatesAndAlerts() throws IOException {
+        assertThat(IntStream.range(0, 128).mapToObj(GroupingContractTest::summarizeHistory))
                 .containsExactlyElementsOf(Files.readAllLines(Path.of("src/test/resources/automatic-grouping.txt")));
     }
 
-    private static List<Object> states(int seed, int spelling, boolean setsRunLabels) {
+    private static List<Object> simulateStates(int seed, int valueFormat, boolean setsRunLabels) {
         List<Object> states = new ArrayList<>();
-        new RandomHistory(seed, SPELLINGS.get(spelling), SPELLINGS.get(spelling), setsRunLabels).play(10, judge -> {
-            JobEvaluation verdict = judge.verdict(RandomHistory.JOB);
-            states.add(verdict.checks().stream()
-                    .map(check -> check.check().latest().latestNanos() + " " + verdict.stateOf(check))
+        new RandomHistory(seed, VALUE_FORMATS.get(valueFormat), VALUE_FORMATS.get(valueFormat), setsRunLabels).simulate(10, evaluator -> {
+            JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB);
+            states.add(evaluation.checks().stream()
+                    .map(check -> check.check().latestGroup().lastActivityNanos() + " " + evaluation.stateOf(check))
                     .sorted()
                     .toList());
-            states.add(JobProblems.of(judge).alerts().stream()
+            states.add(JobProblems.of(evaluator).alerts().stream()
                     .map(alert -> alert.cause() + " " + alert.since())
                     .sorted()
                     .toList());
@@ -69,24 +69,24 @@ class GroupingContractTest {
     }
 
     /** Returns the seed, the job's state after each night, and a hash of all alerts. */
-    static String summary(int seed) {
+    static String summarizeHistory(int seed) {
         StringBuilder states = new StringBuilder();
         StringBuilder alerts = new StringBuilder();
-        int count = SPELLINGS.size();
+        int count = VALUE_FORMATS.size();
         new RandomHistory(
                         seed,
-                        SPELLINGS.get(seed / count % count),
-                        SPELLINGS.get(seed % count),
+                        VALUE_FORMATS.get(seed / count % count),
+                        VALUE_FORMATS.get(seed % count),
                         /* setsRunLabels= */ false)
-                .play(30, judge -> {
-                    JobList list = JobList.of(judge, any -> true);
+                .simulate(30, evaluator -> {
+                    JobList list = JobList.of(evaluator, any -> true);
                     states.append(
                             list.count(Job.State.FAILING) > 0
                                     ? 'X'
                                     : list.count(Job.State.OVERDUE) > 0
                                             ? '_'
                                             : list.count(Job.State.OK) > 0 ? '.' : '?');
-                    JobProblems.of(judge)
+                    JobProblems.of(evaluator)
                             .alerts()
                             .forEach(alert ->
                                     alerts.append(List.of(alert.id(), alert.labels(), alert.cause(), alert.since())));

@@ -42,7 +42,7 @@ class HostSimulationTest {
     private final TestReplica replica = new TestReplica();
     private final Random random = new Random(1);
 
-    enum Hosts {
+    enum Deployment {
         CRON_JOB,
         CRON_JOB_WITH_RETRIES,
         INDEXED_CRON_JOB,
@@ -52,14 +52,14 @@ class HostSimulationTest {
         FLEET_OF_CONTAINERS
     }
 
-    static Stream<Arguments> kinds() {
-        return Stream.of(Hosts.values())
-                .flatMap(hosts -> Stream.of(Arguments.of(hosts, false), Arguments.of(hosts, true)));
+    static Stream<Arguments> deployments() {
+        return Stream.of(Deployment.values())
+                .flatMap(deployment -> Stream.of(Arguments.of(deployment, false), Arguments.of(deployment, true)));
     }
 
     @ParameterizedTest(name = "{0}, expiry: {1}")
-    @MethodSource("kinds")
-    void noBadNightIsOkAndNoGoodOneRaisesAnAlarm(Hosts hosts, boolean expires) {
+    @MethodSource("deployments")
+    void jobIsFailingExactlyAfterFailedNightlyRun(Deployment deployment, boolean expires) {
         if (expires) {
             replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]"));
         }
@@ -68,24 +68,24 @@ class HostSimulationTest {
         int badNights = 0;
         boolean wasBad = false;
         for (int night = 0; night < NIGHTS; night++) {
-            boolean isBad = night(hosts, night);
-            replica.pass(Duration.ofHours(9));
-            expire();
+            boolean isBad = simulateNight(deployment, night);
+            replica.advanceTime(Duration.ofHours(9));
+            expireAllGroups();
             replica.restart();
             Job job = new JobEvaluator(
                             replica.view(),
                             Permissions.ALL,
                             Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
-                    .describe("etl");
+                    .summarize("etl");
             // If the name looks like a permanent host's, it takes two later runs to clear the failure.
-            boolean isInDoubt = hosts == Hosts.NUMBERED && wasBad;
-            if (isBad ? job.state() != Job.State.FAILING : job.state().rank() < Job.State.OK.rank() && !isInDoubt) {
+            boolean mayStillFail = deployment == Deployment.NUMBERED && wasBad;
+            if (isBad ? job.state() != Job.State.FAILING : job.state().rank() < Job.State.OK.rank() && !mayStillFail) {
                 (isBad ? falseOks : falseAlarms).add(night);
             }
-            assertThat(job.groups() == 0).isEqualTo(expires);
+            assertThat(job.groupCount() == 0).isEqualTo(expires);
             badNights += isBad ? 1 : 0;
             wasBad = isBad;
-            replica.pass(Duration.ofHours(15));
+            replica.advanceTime(Duration.ofHours(15));
         }
 
         assertThat(badNights).isPositive();
@@ -95,12 +95,12 @@ class HostSimulationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0s", "1d"})
-    void anOldTimeOfTheLastSuccessOutlastsItsGauge(String kept) {
+    void staleLastSuccessStillFailsJobAfterGaugeExpires(String keepPushTime) {
         replica.run(TestRules.set(
                 "rules: [{match: '{}', expected_every: 1d, last_success: done, fail_after: 2, expire_after: 1s, keep_push_time: "
-                        + kept + "}]"));
+                        + keepPushTime + "}]"));
         replica.run(TestRules.put(GroupingKey.ofJob("etl"), "done 1000\n"));
-        expire();
+        expireAllGroups();
         replica.restart();
 
         assertThat(replica.view().byName().get("done")).isNull();
@@ -113,45 +113,45 @@ class HostSimulationTest {
     }
 
     /** Simulates one night's runs, and returns true if the job failed. */
-    private boolean night(Hosts hosts, int night) {
+    private boolean simulateNight(Deployment deployment, int night) {
         String job = "etl-" + (29_000_000 + 1440 * night);
         Supplier<String> suffix = () -> "-x" + (1000 + random.nextInt(9000));
-        return switch (hosts) {
-            case CRON_JOB -> fails(job + suffix.get(), night);
-            case CRON_JOB_WITH_RETRIES -> IntStream.range(0, 2).allMatch(attempt -> fails(job + suffix.get(), night));
-            case INDEXED_CRON_JOB -> anyFails(i -> job + "-" + i + suffix.get(), night);
-            case DOCKER -> fails(HexFormat.of().toHexDigits(random.nextLong(), 12), night);
-            case NUMBERED -> fails("pod-" + night, night);
-            case FLEET -> anyFails(i -> "db-" + i, night);
-            case FLEET_OF_CONTAINERS -> anyFails(i -> "3f9a0c17be2" + i, night);
+        return switch (deployment) {
+            case CRON_JOB -> simulateRun(job + suffix.get(), night);
+            case CRON_JOB_WITH_RETRIES -> IntStream.range(0, 2).allMatch(attempt -> simulateRun(job + suffix.get(), night));
+            case INDEXED_CRON_JOB -> simulateFleetRun(i -> job + "-" + i + suffix.get(), night);
+            case DOCKER -> simulateRun(HexFormat.of().toHexDigits(random.nextLong(), 12), night);
+            case NUMBERED -> simulateRun("pod-" + night, night);
+            case FLEET -> simulateFleetRun(i -> "db-" + i, night);
+            case FLEET_OF_CONTAINERS -> simulateFleetRun(i -> "3f9a0c17be2" + i, night);
         };
     }
 
-    private boolean anyFails(IntFunction<String> host, int night) {
+    private boolean simulateFleetRun(IntFunction<String> host, int night) {
         return IntStream.range(0, 4)
-                .mapToObj(i -> fails(host.apply(i), night))
+                .mapToObj(i -> simulateRun(host.apply(i), night))
                 .toList()
                 .contains(true);
     }
 
     /** Sends the pings of one run, and returns true if the run failed or died. */
-    private boolean fails(String host, int night) {
-        int fate = night < GOOD_NIGHTS ? 2 : random.nextInt(10);
+    private boolean simulateRun(String host, int night) {
+        int outcome = night < GOOD_NIGHTS ? 2 : random.nextInt(10);
         ping(host, Command.Signal.START);
-        if (fate > 0) {
-            ping(host, fate == 1 ? Command.Signal.FAIL : Command.Signal.EXIT);
+        if (outcome > 0) {
+            ping(host, outcome == 1 ? Command.Signal.FAIL : Command.Signal.EXIT);
         }
-        return fate < 2;
+        return outcome < 2;
     }
 
     /** Sends a ping with run ID 1, as if every shell had process ID 1. */
     private void ping(String host, Command.Signal signal) {
-        replica.pass(Duration.ofSeconds(30));
+        replica.advanceTime(Duration.ofSeconds(30));
         replica.run(new Command.Ping(
                 GroupingKey.of(Map.of("job", "etl", "instance", host)),
                 signal,
                 0,
-                Run.idOfRun("1"),
+                Run.hashRunId("1"),
                 "",
                 "",
                 JobSettings.NONE,
@@ -161,7 +161,7 @@ class HostSimulationTest {
                 "test"));
     }
 
-    private void expire() {
+    private void expireAllGroups() {
         List<GroupingKey> keys = new ArrayList<>();
         replica.view().byKey().forEachEntry((key, group) -> keys.add(key));
         for (int i = 0; i < 3; i++) {

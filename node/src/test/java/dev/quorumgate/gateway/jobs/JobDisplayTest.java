@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.time.DayOfWeek;
@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class JobDisplayTest {
-    private JobScene scene;
+    private JobFixture scene;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
-        scene.ago("999H");
+        scene = new JobFixture(TestServer.builder());
+        scene.backdate("999H");
     }
 
     @AfterEach
@@ -35,9 +35,9 @@ class JobDisplayTest {
     }
 
     @Test
-    void eachGuessIsNamedUntilRunLabelsIsSet() throws IOException {
+    void showsGroupingHintsUntilRunLabelsIsSet() throws IOException {
         String rule = "rules: [{match: '{}', expected_every: 1h, %s}]";
-        scene.server.rules(rule.formatted(""));
+        scene.server.applyRules(rule.formatted(""));
         for (int hours = 12; hours >= 1; hours--) {
             ping(hours, "shared/env/staging");
             ping(hours, hours > 3 ? "shared/env/prod" : "merged/tenant/3f9a0c17be2" + hours);
@@ -46,26 +46,26 @@ class JobDisplayTest {
         ping(0, "cleared/port/5433");
         ping(0, "cleared/port/5434");
 
-        assertThat(page("shared")).contains("has missed the schedule of rule 1", "severity info", "set run_labels");
-        assertThat(page("merged")).contains("has merged several groups", "set run_labels");
-        assertThat(page("cleared")).contains("has cleared the failure", "set run_labels");
-        scene.server.rules(rule.formatted("run_labels: []"));
-        assertThat(scene.states())
+        assertThat(fetchJobPage("shared")).contains("has missed the schedule of rule 1", "severity info", "set run_labels");
+        assertThat(fetchJobPage("merged")).contains("has merged several groups", "set run_labels");
+        assertThat(fetchJobPage("cleared")).contains("has cleared the failure", "set run_labels");
+        scene.server.applyRules(rule.formatted("run_labels: []"));
+        assertThat(scene.jobStates())
                 .containsExactlyInAnyOrder(
                         "shared overdue", "merged overdue", "cleared failing, exit_code: exit code 1");
-        assertThat(scene.samples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
-        assertThat(page("shared") + page("merged") + page("cleared")).doesNotContain("set run_labels");
+        assertThat(scene.scrapeSamples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
+        assertThat(fetchJobPage("shared") + fetchJobPage("merged") + fetchJobPage("cleared")).doesNotContain("set run_labels");
     }
 
     @ParameterizedTest
     @CsvSource({"ping, 0", "ping, 2", "ping, 25", "fleet, 25", "build, 2", "push, 0", "push, 2", "rejected, 25"})
-    void theLastSuccessPrecedesTheFailures(String sender, int failures) throws IOException {
-        scene.server.rules("rules: [{match: '{}', failed_when: 'failed > 0'}]");
+    void reportsLastSuccessBeforeConsecutiveFailures(String sender, int failures) throws IOException {
+        scene.server.applyRules("rules: [{match: '{}', failed_when: 'failed > 0'}]");
         for (int hours = failures + 3; hours >= 0; hours--) {
             int code = hours < failures ? 1 : 0;
             switch (sender) {
-                case "push" -> scene.ago(hours + "H").put("/metrics/job/a", "failed " + code + "\n");
-                case "rejected" -> scene.ago(hours + "H").put("/metrics/job/a", code == 0 ? "m 1\n" : "m x\n");
+                case "push" -> scene.backdate(hours + "H").put("/metrics/job/a", "failed " + code + "\n");
+                case "rejected" -> scene.backdate(hours + "H").put("/metrics/job/a", code == 0 ? "m 1\n" : "m x\n");
                 case "build" -> ping(hours, "a/attempt/r" + hours + "/" + code);
                 default -> ping(hours, "a/instance/x/" + code);
             }
@@ -75,13 +75,13 @@ class JobDisplayTest {
         }
 
         assertThat(hoursSinceSuccess()).isEqualTo(failures);
-        assertThat(page("a")).contains("Last success");
+        assertThat(fetchJobPage("a")).contains("Last success");
     }
 
     @Test
-    void aPushIsASuccessUnlessItsRunFails() throws IOException {
+    void pushCountsAsSuccessUnlessRunLaterFails() throws IOException {
         ping(30, "a?expected_every=1d");
-        scene.ago("3H").put("/metrics/job/a", "m 1\n");
+        scene.backdate("3H").put("/metrics/job/a", "m 1\n");
         assertThat(hoursSinceSuccess()).isEqualTo(3);
 
         ping(1, "a/1");
@@ -89,44 +89,44 @@ class JobDisplayTest {
     }
 
     @Test
-    void aSuccessfulShardOfAFailedRunIsNoSuccess() throws IOException {
+    void successfulShardOfFailedRunDoesNotCountAsSuccess() throws IOException {
         ping(3, "a/shard/x/start?run_labels=shard");
         ping(3, "a/shard/y/start?run_labels=shard");
         ping(2, "a/shard/x/1");
         ping(1, "a/shard/y/0");
 
-        assertThat(page("a")).contains("No successful run is recorded");
+        assertThat(fetchJobPage("a")).contains("No successful run is recorded");
     }
 
     @ParameterizedTest
     @CsvSource({"'', no longer expects", "&run_labels=, add it to run_labels"})
-    void checksThatRanOnceAreExplained(String setting, String note) throws IOException {
+    void jobPageExplainsChecksThatRanOnce(String setting, String note) throws IOException {
         for (int hours = 6; hours >= 0; hours -= 2) {
             ping(hours, "a/instance/h" + hours + "?expected_every=1h" + setting);
         }
 
-        assertThat(page("a")).contains(note);
+        assertThat(fetchJobPage("a")).contains(note);
     }
 
     @Test
-    void theLogOfALargeFleetKeepsItsFailure() throws IOException {
+    void runLogOfLargeFleetKeepsFailedRun() throws IOException {
         ping(0, "a/instance/broken/1");
         for (int host = 0; host < 120; host++) {
             ping(0, "a/instance/h" + host);
         }
 
-        assertThat(page("a")).contains("99 ok, 1 failed", "No successful run is recorded");
+        assertThat(fetchJobPage("a")).contains("99 ok, 1 failed", "No successful run is recorded");
     }
 
     @Test
-    void aMissedRunWasDueInThePast() throws IOException {
+    void showsPastDueTimeForMissedRun() throws IOException {
         ping(97, "a?expected_every=1d");
 
         assertThat(scene.server.get("/").text()).containsPattern("class=\"next\"><time[^>]*>3.d ago");
     }
 
     @Test
-    void theGracePeriodExplainsALaterDeadline() throws IOException {
+    void jobPageExplainsExtraGraceForWeekends() throws IOException {
         Instant monday = Instant.now()
                 .atZone(ZoneOffset.UTC)
                 .minusWeeks(1)
@@ -134,10 +134,10 @@ class JobDisplayTest {
                 .withHour(3)
                 .toInstant();
         for (int day = 0; day < 5; day++) {
-            scene.at(monday.plus(Duration.ofDays(day))).get("/ping/job/a");
+            scene.atTime(monday.plus(Duration.ofDays(day))).get("/ping/job/a");
         }
 
-        assertThat(page("a")).containsPattern("3h, by default, plus (2d|4[89]h).* for weekends");
+        assertThat(fetchJobPage("a")).containsPattern("3h, by default, plus (2d|4[89]h).* for weekends");
     }
 
     @ParameterizedTest
@@ -148,12 +148,12 @@ class JobDisplayTest {
         "sort=last_run, a c B",
         "sort=last_run&order=asc, B c a"
     })
-    void theListCanBeSorted(String query, String names) throws IOException {
+    void sortsJobListByNameOrLastRun(String query, String names) throws IOException {
         ping(3, "B");
         ping(2, "c/1");
         ping(1, "a");
 
-        assertThat(scene.get("jobs?" + query).get("jobs"))
+        assertThat(scene.getJson("jobs?" + query).get("jobs"))
                 .extracting(job -> job.get("job").asText())
                 .containsExactly(names.split(" ", -1));
         assertThat(scene.server.get("/?" + query).text())
@@ -161,16 +161,16 @@ class JobDisplayTest {
     }
 
     private void ping(int hoursAgo, String path) throws IOException {
-        assertThat(scene.ago(hoursAgo + "H").get("/ping/job/" + path).text()).isEqualTo("OK");
+        assertThat(scene.backdate(hoursAgo + "H").get("/ping/job/" + path).text()).isEqualTo("OK");
     }
 
     private long hoursSinceSuccess() throws IOException {
         return Duration.between(
-                        Instant.parse(scene.job("a").get("last_success_time").asText()), Instant.now())
+                        Instant.parse(scene.fetchJob("a").get("last_success_time").asText()), Instant.now())
                 .toHours();
     }
 
-    private String page(String job) throws IOException {
+    private String fetchJobPage(String job) throws IOException {
         return scene.server.get("/job?name=" + job).text();
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class JobListTest {
     @Test
-    void findsAPageFarDownALongList() {
+    void paginatesAtLargeOffsets() {
         List<Command> pushes = IntStream.range(100_000, 121_000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("j" + i)))
                 .toList();

@@ -32,7 +32,7 @@ final class RandomHistory {
     static final String JOB = "etl";
 
     /** Functions that format a number as a label value. Automatic grouping recognizes every format except the first. */
-    static final List<IntFunction<String>> SPELLINGS = List.of(
+    static final List<IntFunction<String>> VALUE_FORMATS = List.of(
             number -> "name" + number + "z",
             number -> Integer.toString(5432 + number),
             number -> LocalDate.of(2026, 1, 1).plusDays(number).toString(),
@@ -47,8 +47,8 @@ final class RandomHistory {
 
     private final TestReplica replica = new TestReplica();
     private final Random random;
-    private final IntFunction<String> senderSpelling;
-    private final IntFunction<String> runSpelling;
+    private final IntFunction<String> senderFormat;
+    private final IntFunction<String> runFormat;
     private final String senderLabel;
     private final String runLabel;
     private final boolean hasRunLabel;
@@ -56,22 +56,22 @@ final class RandomHistory {
     private final Map<String, List<String>> parameters = new TreeMap<>();
 
     RandomHistory(
-            int seed, IntFunction<String> senderSpelling, IntFunction<String> runSpelling, boolean setsRunLabels) {
+            int seed, IntFunction<String> senderFormat, IntFunction<String> runFormat, boolean setsRunLabels) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds yield similar first numbers
-        this.senderSpelling = senderSpelling;
-        this.runSpelling = runSpelling;
-        this.senderLabel = oneOf(SENDER_LABELS);
-        this.runLabel = oneOf(RUN_LABELS);
+        this.senderFormat = senderFormat;
+        this.runFormat = runFormat;
+        this.senderLabel = pickRandom(SENDER_LABELS);
+        this.runLabel = pickRandom(RUN_LABELS);
         this.hasRunLabel = random.nextInt(4) > 0;
         this.pings = random.nextBoolean();
         List<String> rule = new ArrayList<>(List.of("match: '{}'", "failed_when: 'ok == 0'"));
-        rule.add(oneOf(List.of("fail_after: 1", "fail_after: 1", "fail_after: 2")));
-        oneOf(List.of(Optional.<String>empty(), Optional.of("expected_every: 1d")))
+        rule.add(pickRandom(List.of("fail_after: 1", "fail_after: 1", "fail_after: 2")));
+        pickRandom(List.of(Optional.<String>empty(), Optional.of("expected_every: 1d")))
                 .ifPresent(rule::add);
         if (random.nextBoolean()) {
             parameters.put("expected_every", List.of("1d"));
         }
-        String names = oneOf(List.of("", runLabel, runLabel, senderLabel + "," + runLabel));
+        String names = pickRandom(List.of("", runLabel, runLabel, senderLabel + "," + runLabel));
         if (setsRunLabels && pings && random.nextBoolean()) {
             parameters.put("run_labels", List.of(names));
         } else if (setsRunLabels) {
@@ -81,44 +81,44 @@ final class RandomHistory {
     }
 
     /** Simulates the nightly runs, and passes a job evaluator to the observer on the day after each night. */
-    void play(int nights, Consumer<JobEvaluator> observer) {
+    void simulate(int nights, Consumer<JobEvaluator> observer) {
         int senders = 1 + random.nextInt(4);
-        int[] joins = random.ints(senders, -nights, nights / 2).toArray();
-        int[] stops = random.ints(senders, 1, 3 * nights).toArray();
-        int troubleEvery = oneOf(List.of(5, 15, 1000));
+        int[] joinNights = random.ints(senders, -nights, nights / 2).toArray();
+        int[] stopNights = random.ints(senders, 1, 3 * nights).toArray();
+        int faultEvery = pickRandom(List.of(5, 15, 1000));
         for (int night = 0; night < nights; night++) {
             for (int sender = 0; sender < senders; sender++) {
-                if (night >= joins[sender] && night <= Math.max(joins[sender], stops[sender])) {
-                    run(sender, 10 * night + 2 * sender, random.nextInt(troubleEvery));
+                if (night >= joinNights[sender] && night <= Math.max(joinNights[sender], stopNights[sender])) {
+                    simulateRun(sender, 10 * night + 2 * sender, random.nextInt(faultEvery));
                 }
             }
             Instant morning = Instant.ofEpochSecond(0, TestReplica.START_NANOS).plus(Duration.ofDays(night));
             observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
-            replica.pass(Duration.ofDays(1));
+            replica.advanceTime(Duration.ofDays(1));
         }
     }
 
-    private void run(int sender, int run, int trouble) {
+    private void simulateRun(int sender, int run, int fault) {
         GroupingKey key = key(sender, run);
         ping(key, Command.Signal.START);
-        switch (trouble) {
-            case 0 -> end(key, /* succeeds= */ false);
+        switch (fault) {
+            case 0 -> finishRun(key, /* succeeds= */ false);
             case 1 -> {
-                end(key, /* succeeds= */ false);
-                end(key(sender, run + 1), /* succeeds= */ true);
+                finishRun(key, /* succeeds= */ false);
+                finishRun(key(sender, run + 1), /* succeeds= */ true);
             }
             case 2 -> {} // the run hangs
-            default -> end(key, /* succeeds= */ true);
+            default -> finishRun(key, /* succeeds= */ true);
         }
     }
 
     private GroupingKey key(int sender, int run) {
         return hasRunLabel
-                ? TestPushes.key(JOB, senderLabel, senderSpelling.apply(sender), runLabel, runSpelling.apply(run))
-                : TestPushes.key(JOB, senderLabel, senderSpelling.apply(sender));
+                ? TestPushes.key(JOB, senderLabel, senderFormat.apply(sender), runLabel, runFormat.apply(run))
+                : TestPushes.key(JOB, senderLabel, senderFormat.apply(sender));
     }
 
-    private void end(GroupingKey key, boolean succeeds) {
+    private void finishRun(GroupingKey key, boolean succeeds) {
         ping(key, succeeds ? Command.Signal.EXIT : Command.Signal.FAIL);
         if (!pings) {
             byte[] value = Metric.newBuilder()
@@ -133,7 +133,7 @@ final class RandomHistory {
     }
 
     private void ping(GroupingKey key, Command.Signal signal) {
-        replica.pass(Duration.ofSeconds(2));
+        replica.advanceTime(Duration.ofSeconds(2));
         if (pings) {
             replica.run(new Command.Ping(
                     key,
@@ -150,7 +150,7 @@ final class RandomHistory {
         }
     }
 
-    private <T> T oneOf(List<T> choices) {
+    private <T> T pickRandom(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 }

@@ -14,7 +14,7 @@ import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -37,7 +37,7 @@ public final class ExportReplica implements StateReader {
 
     public ExportReplica(long senderBytesMax) {
         service = new PushService(
-                new PushSettings(NameRules.LEGACY, PushRules.CHECKED, false, 8 << 20, senderBytesMax),
+                new PushSettings(NameRules.LEGACY, PushPolicy.CHECKED, false, 8 << 20, senderBytesMax),
                 this,
                 new CommandAppender((command, waited, isWanted) -> CompletableFuture.completedFuture(apply(command))),
                 new MemoryBudget(1L << 32, 1L << 33),
@@ -51,7 +51,7 @@ public final class ExportReplica implements StateReader {
                     .commands()
                     .get(0);
             assertThat(decoded).isEqualTo(command);
-            return OutcomeCodec.decode(OutcomeCodec.encode(replica.entry(List.of(decoded))))
+            return OutcomeCodec.decode(OutcomeCodec.encode(replica.applyEntry(List.of(decoded))))
                     .get(0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,18 +69,18 @@ public final class ExportReplica implements StateReader {
                 Actor.of(List.of(), "host:1"),
                 RequestLine.NONE,
                 Optional.empty(),
-                () -> Client.Waited.NONE,
+                () -> Client.WaitTimes.NONE,
                 () -> false,
                 Runnable::run);
-        return service.export(client, encoding, RawBody.of(ByteBuffer.wrap(body)))
+        return service.ingestExport(client, encoding, RawBody.of(ByteBuffer.wrap(body)))
                 .join();
     }
 
     /** Returns the value of the metric's first series, or an empty message if the job has no such series. */
     public dev.quorumgate.proto.client.Metric total(String job, String name) {
         try {
-            MetricCursor series = latest().family(GroupingKey.ofJob(job), name)
-                    .map(held -> held.family().cursor())
+            MetricCursor series = latestView().family(GroupingKey.ofJob(job), name)
+                    .map(stored -> stored.family().cursor())
                     .orElseGet(MetricCursor::new);
             return dev.quorumgate.proto.client.Metric.parseFrom(series.nextMetric() ? series.value() : new byte[0]);
         } catch (IOException e) {
@@ -89,17 +89,17 @@ public final class ExportReplica implements StateReader {
     }
 
     @Override
-    public CompletableFuture<StateView> linearizable() {
-        return CompletableFuture.completedFuture(latest());
+    public CompletableFuture<StateView> readLinearizable() {
+        return CompletableFuture.completedFuture(latestView());
     }
 
     @Override
-    public Optional<Duration> sinceConfirmed() {
+    public Optional<Duration> timeSinceConfirmedRead() {
         return Optional.empty();
     }
 
     @Override
-    public StateView latest() {
+    public StateView latestView() {
         return replica.view();
     }
 }

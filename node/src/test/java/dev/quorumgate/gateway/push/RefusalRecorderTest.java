@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.gateway.jobs.JobProblems;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.runs.RefusedGroups;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
  * log nor the store.
  */
 class RefusalRecorderTest {
-    private JobScene scene;
+    private JobFixture scene;
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
         server = scene.server;
     }
 
@@ -40,22 +40,22 @@ class RefusalRecorderTest {
     }
 
     @Test
-    void aMalformedPushIsInTheStateButNotInTheScrape() throws IOException {
+    void malformedPushFailsJobWithoutChangingScrape() throws IOException {
         server.put("/metrics/job/old", "m 1\n");
         String scrape = server.get("/metrics?collect[]=pushed").text();
 
         server.put("/metrics/job/old", "m 1,5\n");
         server.put("/metrics/job/new", "m one\n");
 
-        assertThat(JobProblems.of(Views.restored(server.log.latest()), Instant.now())
+        assertThat(JobProblems.of(TestStateViews.rebuild(server.log.latestView()), Instant.now())
                         .failing())
-                .extracting(fault -> fault.key().job())
+                .extracting(failure -> failure.key().job())
                 .containsExactly("new", "old");
         assertThat(server.get("/metrics?collect[]=pushed").text()).isEqualTo(scrape);
     }
 
     @Test
-    void aRepeatedRefusalIsRecordedOnce() throws IOException {
+    void repeatedRefusalIsRecordedOnce() throws IOException {
         for (int i = 0; i < 20; i++) {
             server.put("/metrics/job/a", "m one\n");
         }
@@ -63,13 +63,13 @@ class RefusalRecorderTest {
 
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/a", "m one\n");
-        assertThat(scene.job("a").get("state").asText()).isEqualTo("failing");
+        assertThat(scene.fetchJob("a").get("state").asText()).isEqualTo("failing");
     }
 
     @Test
-    void aFloodOfOneJobIsLimitedAndHidesNoOtherFailure() throws IOException {
+    void floodFromOneJobIsLimitedAndHidesNoOtherFailure() throws IOException {
         server.put("/metrics/job/before", "m one\n");
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         for (int i = 0; i < 300; i++) {
             server.put("/metrics/job/flood/instance/" + i, "m one\n");
         }
@@ -77,42 +77,42 @@ class RefusalRecorderTest {
 
         assertThat(server.log.refusalCount())
                 .isLessThan(105
-                        + 2 * (int) Duration.ofNanos(System.nanoTime() - begin).toSeconds());
-        assertThat(scene.get("jobs?state=failing").findValuesAsText("failing_group_count"))
+                        + 2 * (int) Duration.ofNanos(System.nanoTime() - startNanos).toSeconds());
+        assertThat(scene.getJson("jobs?state=failing").findValuesAsText("failing_group_count"))
                 .containsExactly("1", "20", "1");
     }
 
     @Test
-    void aFloodOfInventedJobsDisplacesOnlyItself() {
+    void floodOfJobNamesDoesNotEvictOtherUsersRefusals() {
         TestReplica replica = new TestReplica();
-        replica.run(refusalBy("pay", "payroll"));
+        replica.run(refusalCommand("pay", "payroll"));
         for (int i = 0; i < 2 * RefusedGroups.ENTRIES_MAX; i++) {
-            replica.run(refusalBy("guest", "job-" + i));
+            replica.run(refusalCommand("guest", "job-" + i));
         }
 
-        RefusedGroups refused = replica.view().history().refused();
+        RefusedGroups refused = replica.view().history().refusedGroups();
         assertThat(refused.byKey().size()).isEqualTo(RefusedGroups.ENTRIES_MAX);
-        assertThat(refused.ofJob("payroll")).hasSize(1);
+        assertThat(refused.entriesForJob("payroll")).hasSize(1);
     }
 
     @Test
-    void aJobWithoutAGroupStopsFailingAfterADay() throws IOException {
-        scene.ago("30H").put("/metrics/job/stored", "m 1\n");
-        scene.ago("25H").put("/metrics/job/stored", "m one\n");
-        scene.ago("25H").put("/metrics/job/typo", "m one\n");
+    void jobWithoutGroupStopsFailingAfterOneDay() throws IOException {
+        scene.backdate("30H").put("/metrics/job/stored", "m 1\n");
+        scene.backdate("25H").put("/metrics/job/stored", "m one\n");
+        scene.backdate("25H").put("/metrics/job/typo", "m one\n");
 
-        assertThat(scene.states()).singleElement().asString().startsWith("stored failing");
+        assertThat(scene.jobStates()).singleElement().asString().startsWith("stored failing");
     }
 
     @Test
-    void theAnswerDoesNotDependOnAQuorum() throws IOException {
+    void malformedPushReturns400WithoutQuorum() throws IOException {
         server.log.failAppends(new NotAppendedException("no leader"));
 
         assertThat(server.put("/metrics/job/a", "m one\n").status()).isEqualTo(400);
     }
 
-    private static Command refusalBy(String user, String job) {
+    private static Command refusalCommand(String user, String job) {
         return new Command.Request(
-                new Command.NoteRefusal(GroupingKey.ofJob(job), "malformed", ""), List.of(user), Optional.empty());
+                new Command.RecordRefusal(GroupingKey.ofJob(job), "malformed", ""), List.of(user), Optional.empty());
     }
 }

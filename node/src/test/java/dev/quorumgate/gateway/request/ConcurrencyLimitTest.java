@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
  * fails.
  */
 class ConcurrencyLimitTest {
-    private final ConcurrencyLimit turns = new ConcurrencyLimit(1, 1, "pages");
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(1, 1, "pages");
     private final Deque<Runnable> pool = new ArrayDeque<>();
     private CompletableFuture<String> waiting = new CompletableFuture<>();
-    private CompletableFuture<String> refused = new CompletableFuture<>();
+    private CompletableFuture<String> rejected = new CompletableFuture<>();
 
     @Test
     void limitsWaitingRequests() {
-        CompletableFuture<String> first = turns.run(
+        CompletableFuture<String> first = limit.run(
                 () -> {
-                    waiting = turns.run(() -> "second", pool::add);
-                    refused = turns.run(() -> "third", pool::add);
+                    waiting = limit.run(() -> "second", pool::add);
+                    rejected = limit.run(() -> "third", pool::add);
                     return "first";
                 },
                 pool::add);
 
         assertThat(first).isCompleted();
         assertThat(waiting).isNotDone();
-        assertThatThrownBy(refused::join)
+        assertThatThrownBy(rejected::join)
                 .cause()
                 .isInstanceOfSatisfying(
                         RequestException.class,
@@ -40,14 +40,14 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void continuesAfterAFailure() {
-        CompletableFuture<String> failed = turns.run(
+    void releasesPermitAfterTaskFails() {
+        CompletableFuture<String> failed = limit.run(
                 () -> {
                     throw new IllegalStateException("as meant");
                 },
                 pool::add);
 
         assertThatThrownBy(failed::join).hasRootCauseMessage("as meant");
-        assertThat(turns.run(() -> "next", pool::add)).isCompleted();
+        assertThat(limit.run(() -> "next", pool::add)).isCompleted();
     }
 }

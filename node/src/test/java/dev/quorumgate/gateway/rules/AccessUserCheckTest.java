@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessUserCheckTest {
-    private static final AuthenticationConfig NOTHING = new AuthenticationConfig(List.of(), false, false);
+    private static final AuthenticationConfig NO_AUTH = new AuthenticationConfig(List.of(), false, false);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -24,12 +24,12 @@ class AccessUserCheckTest {
             etl old | etl     | none       | false | "old" cannot authenticate
             etl     | etl ops | none       | false | "ops" gets 403
             """)
-    void namesTheCause(String access, String passwords, String certificates, boolean locksOut, String text) {
-        assertThat(review(access).problems(Map.of("n1", logins(passwords, certificates))))
+    void explainsMismatchBetweenAccessRulesAndAuthentication(String access, String basicAuthUsers, String certificates, boolean locksOut, String message) {
+        assertThat(newCheck(access).findProblems(Map.of("n1", authConfig(basicAuthUsers, certificates))))
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.locksOut()).isEqualTo(locksOut);
-                    assertThat(problem.sentence()).startsWith("on n1, ").contains(text);
+                    assertThat(problem.formatMessage()).startsWith("on n1, ").contains(message);
                 });
     }
 
@@ -41,38 +41,38 @@ class AccessUserCheckTest {
             ops etl | etl ops | verified
             host1   |         | verified
             """)
-    void acceptsUsersThatCanLogIn(String access, String passwords, String certificates) {
-        assertThat(review(access).problems(Map.of("n1", logins(passwords, certificates))))
+    void acceptsUsersThatCanLogIn(String access, String basicAuthUsers, String certificates) {
+        assertThat(newCheck(access).findProblems(Map.of("n1", authConfig(basicAuthUsers, certificates))))
                 .isEmpty();
     }
 
     @Test
-    void namesTheMembersThatLackTheUsers() {
-        assertThat(review("etl").problems(Map.of("n3", NOTHING, "n1", logins("etl", "none"), "n2", NOTHING)))
+    void listsMembersWithMissingUsers() {
+        assertThat(newCheck("etl").findProblems(Map.of("n3", NO_AUTH, "n1", authConfig("etl", "none"), "n2", NO_AUTH)))
                 .extracting(AccessUserCheck.Problem::members)
                 .containsExactly(List.of("n2", "n3"));
     }
 
     @Test
-    void aLockoutNeedsAnotherConfirmationOnlyIfTheUsersChange() {
-        Map<String, AuthenticationConfig> logins = Map.of("n1", NOTHING);
+    void lockoutNeedsReconfirmationOnlyIfUsersChange() {
+        Map<String, AuthenticationConfig> authConfigs = Map.of("n1", NO_AUTH);
 
-        assertThat(review("etl").locksOutAfter(review(null), logins)).isTrue();
-        assertThat(review("etl").locksOutAfter(review("etl *"), logins)).isTrue();
-        assertThat(review("etl ops").locksOutAfter(review("ops etl"), logins)).isFalse();
-        assertThat(review(null).locksOutAfter(review("etl"), logins)).isFalse();
+        assertThat(newCheck("etl").introducesLockout(newCheck(null), authConfigs)).isTrue();
+        assertThat(newCheck("etl").introducesLockout(newCheck("etl *"), authConfigs)).isTrue();
+        assertThat(newCheck("etl ops").introducesLockout(newCheck("ops etl"), authConfigs)).isFalse();
+        assertThat(newCheck(null).introducesLockout(newCheck("etl"), authConfigs)).isFalse();
     }
 
-    private static AccessUserCheck review(@Nullable String users) {
-        return new AccessUserCheck(words(users));
+    private static AccessUserCheck newCheck(@Nullable String users) {
+        return new AccessUserCheck(splitWords(users));
     }
 
-    private static AuthenticationConfig logins(@Nullable String passwords, String certificates) {
+    private static AuthenticationConfig authConfig(@Nullable String basicAuthUsers, String certificates) {
         return new AuthenticationConfig(
-                words(passwords), !certificates.equals("none"), certificates.equals("verified"));
+                splitWords(basicAuthUsers), !certificates.equals("none"), certificates.equals("verified"));
     }
 
-    private static List<String> words(@Nullable String text) {
+    private static List<String> splitWords(@Nullable String text) {
         return text == null ? List.of() : List.of(text.split(" "));
     }
 }

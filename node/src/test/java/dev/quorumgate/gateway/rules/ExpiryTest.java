@@ -17,7 +17,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,14 +46,14 @@ class ExpiryTest {
     private StateView view = StateView.EMPTY;
     private Instant wallClock = Instant.parse("2026-01-01T00:00:00Z");
     private long nanoTime;
-    private boolean leads = true;
+    private boolean isLeader = true;
     private boolean isFull;
     private final Expirer expirer = new Expirer(
             () -> view,
             command -> isFull
                     ? CompletableFuture.failedFuture(new StoreFullException("no space"))
                     : CompletableFuture.completedFuture(apply(command)),
-            () -> leads,
+            () -> isLeader,
             () -> nanoTime);
 
     enum Event {
@@ -67,50 +67,50 @@ class ExpiryTest {
 
     @ParameterizedTest
     @EnumSource
-    void theExampleForInstancesExpiresAfterAnHourOfService(Event event) throws IOException {
-        apply(TestRules.set(TestRules.example("rules.md", "Remove the groups of short-lived instances")));
+    void ttlIgnoresClockJumpsAndOutages(Event event) throws IOException {
+        apply(TestRules.set(TestRules.readManualExample("rules.md", "Remove the groups of short-lived instances")));
         push(POD);
         push(BACKUP);
-        run(Duration.ofMinutes(30));
+        runExpirerFor(Duration.ofMinutes(30));
 
         switch (event) {
             case CLOCK_FORWARDS -> wallClock = wallClock.plus(YEAR);
             case CLOCK_BACKWARDS -> wallClock = wallClock.minus(YEAR);
-            case PAUSED_LEADER -> pass(YEAR);
+            case PAUSED_LEADER -> advanceClocks(YEAR);
             case NO_LEADER, FULL_DISK -> {
                 isFull = event == Event.FULL_DISK;
-                leads = isFull;
-                run(Duration.ofHours(2));
-                leads = true;
+                isLeader = isFull;
+                runExpirerFor(Duration.ofHours(2));
+                isLeader = true;
                 isFull = false;
             }
             case OLD_BACKUP -> {
-                view = Views.restored(view);
-                pass(YEAR);
+                view = TestStateViews.rebuild(view);
+                advanceClocks(YEAR);
             }
         }
 
-        run(Duration.ofMinutes(29));
+        runExpirerFor(Duration.ofMinutes(29));
         assertThat(view.family(POD, "m")).isPresent();
-        run(Duration.ofMinutes(2));
+        runExpirerFor(Duration.ofMinutes(2));
         assertThat(view.byKey().get(POD)).isNull();
         assertThat(view.family(BACKUP, "m")).isPresent();
     }
 
     @Test
-    void theExampleForANightlyJobKeepsItOverdue() throws IOException {
-        apply(TestRules.set(TestRules.example("rules.md", "Watch a nightly job")));
+    void nightlyJobStaysOverdueAfterGroupExpires() throws IOException {
+        apply(TestRules.set(TestRules.readManualExample("rules.md", "Watch a nightly job")));
         push(BACKUP);
         Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
 
         assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
-        run(Duration.ofHours(73));
+        runExpirerFor(Duration.ofHours(73));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
         assertThat(JobProblems.of(view, wallClock).overdue())
                 .singleElement()
                 .satisfies(job -> assertThat(job.getValue()).isBetween(Duration.ofHours(47), Duration.ofHours(72)));
-        run(Duration.ofDays(30));
+        runExpirerFor(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
         assertThat(JobProblems.of(view, wallClock).overdue())
                 .as("its schedule still expects it")
@@ -121,25 +121,25 @@ class ExpiryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 30})
-    void anUndoBringsBackThePushTimeOfAnExpiredGroup(int hours) {
+    void undoRestoresPushTimeOfExpiredGroup(int hours) {
         apply(TestRules.set("rules: [{match: '{}', expected_every: 10m, expire_after: 1h, keep_push_time: 30d}]"));
         push(BACKUP);
-        long pushed = Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos();
-        run(Duration.ofHours(hours));
+        long pushTimeNanos = Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos();
+        runExpirerFor(Duration.ofHours(hours));
         apply(new Command.Delete(BACKUP));
         assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
 
         apply(new Command.Restore(List.of(BACKUP), true, StoreLimits.UNLIMITED));
 
         assertThat(Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos())
-                .isEqualTo(pushed);
+                .isEqualTo(pushTimeNanos);
         assertThat(JobProblems.of(view, wallClock).overdue()).hasSize(1);
     }
 
     @Test
-    void thePreviewNamesTheGroupsThatExpireAtOnce() throws SelectorTooExpensiveException {
+    void previewListsGroupsThatExpireImmediately() throws SelectorTooExpensiveException {
         IntStream.range(0, 1200).forEach(i -> push(TestPushes.key("old" + i)));
-        pass(Duration.ofHours(2));
+        advanceClocks(Duration.ofHours(2));
         push(POD);
         Command.SetRules change = TestRules.set("rules: [{match: '{}', expire_after: 1h}]");
 
@@ -147,9 +147,9 @@ class ExpiryTest {
                 .hasSize(1200)
                 .doesNotContain(POD);
         apply(change);
-        run(Duration.ofSeconds(20));
+        runExpirerFor(Duration.ofSeconds(20));
         assertThat(view.pushedSeriesCount()).isEqualTo(1);
-        run(Duration.ofMinutes(1));
+        runExpirerFor(Duration.ofMinutes(1));
         Rules shorter = TestRules.set("rules: [{match: '{}', expire_after: 1h, keep_push_time: 1s}]")
                 .rules();
         assertThat(RulesPreview.of(view, shorter, wallClock).affected().get(RulesPreview.Effect.LOSES_PUSH_TIME))
@@ -157,7 +157,7 @@ class ExpiryTest {
     }
 
     @Test
-    void thePreviewNamesTheGroupsWhosePushesChange() throws SelectorTooExpensiveException {
+    void previewListsGroupsWhosePushHandlingChanges() throws SelectorTooExpensiveException {
         push(POD);
         push(BACKUP);
         apply(TestRules.set("rules: [{match: 'job=\"backup\"', aggregate: true}]"));
@@ -174,7 +174,7 @@ class ExpiryTest {
 
     @ParameterizedTest
     @CsvSource({"clicks, last, 1", "clicks, sum_recent, 0", "clicks_total, last, 0"})
-    void thePreviewReportsAMetricThatIsNoLongerSummed(String metric, String gauges, int groups)
+    void previewReportsMetricThatStopsAggregating(String metric, String gauges, int groups)
             throws SelectorTooExpensiveException {
         String rule = "rules: [{match: '{}', aggregate: true, gauges: %s}]";
         apply(TestRules.set(rule.formatted("sum")));
@@ -187,20 +187,20 @@ class ExpiryTest {
     }
 
     @Test
-    void writesNothingWithoutAnExpiryRule() {
-        run(Duration.ofHours(1));
+    void writesNothingWithoutExpiryRule() {
+        runExpirerFor(Duration.ofHours(1));
 
         assertThat(view).isSameAs(StateView.EMPTY);
     }
 
-    private void run(Duration time) {
+    private void runExpirerFor(Duration time) {
         for (long seconds = 0; seconds < time.toSeconds(); seconds += 10) {
-            pass(Duration.ofSeconds(10));
+            advanceClocks(Duration.ofSeconds(10));
             expirer.run();
         }
     }
 
-    private void pass(Duration time) {
+    private void advanceClocks(Duration time) {
         wallClock = wallClock.plus(time);
         nanoTime += time.toNanos();
     }
@@ -210,13 +210,13 @@ class ExpiryTest {
     }
 
     private Outcome apply(Command command) {
-        StateTransition step = CommandExecutor.apply(
+        StateTransition transition = CommandExecutor.apply(
                 view,
                 new Batch(
                         view.position().appliedIndex() + 1,
                         ChronoUnit.NANOS.between(Instant.EPOCH, wallClock),
                         List.of(command)));
-        view = step.next();
-        return step.outcomes().get(0);
+        view = transition.next();
+        return transition.outcomes().get(0);
     }
 }

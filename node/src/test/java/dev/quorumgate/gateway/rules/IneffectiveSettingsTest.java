@@ -43,7 +43,7 @@ class IneffectiveSettingsTest {
             run_labels: host                             ; "host", which no matching group has
             run_labels: host_name                        ; "host_name", which no matching group has
             """)
-    void warnsOfASettingWithoutItsEffect(String settings, String warning) throws InvalidRulesException {
+    void warnsAboutIneffectiveSetting(String settings, String warning) throws InvalidRulesException {
         assertThat(warnings(settings)).singleElement().asString().contains(warning);
     }
 
@@ -56,53 +56,53 @@ class IneffectiveSettingsTest {
                 "run_labels: build",
                 "run_labels: []"
             })
-    void acceptsASettingWithAnEffect(String settings) throws InvalidRulesException {
+    void acceptsEffectiveSetting(String settings) throws InvalidRulesException {
         assertThat(warnings(settings)).isEmpty();
     }
 
     @Test
-    void manyConditionsShareALimitOnTheSeriesThatTheyRead() throws InvalidRulesException {
+    void conditionsShareLimitOnScannedSeries() throws InvalidRulesException {
         String series = IntStream.range(0, 200)
                 .mapToObj(i -> "m{path=\"" + i + "x".repeat(1000) + "\"} 1\n")
                 .collect(Collectors.joining());
         StateView large = TestReplica.viewWith(List.of(TestRules.put(TestPushes.key("a"), series)));
         String rules = "rules:\n" + "- {match: '{}', failed_when: 'm{pat=\"a\"} > 0'}\n".repeat(200);
 
-        assertThat(IneffectiveSettings.of(RulesParser.parse(rules), large))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), large))
                 .hasSize(200)
                 .allMatch(warning -> warning.matches(".*none of the first \\d\\d series.*\"path\"\\?"));
     }
 
     @ParameterizedTest
     @CsvSource({"etl, team, 1", "etl, build, 0", "web, team, 0"})
-    void warnsIfRunLabelsJoinTheGroupsOfSeveralUsers(String job, String label, int count) throws InvalidRulesException {
+    void warnsIfRunLabelsMergeGroupsOfSeveralUsers(String job, String label, int count) throws InvalidRulesException {
         String rules = """
                 rules: [{match: 'job="%s"', run_labels: %s}]
                 access: [{user: a, match: 'job="etl",team!="b"', may: push}]
                 """.formatted(job, label);
 
-        assertThat(IneffectiveSettings.of(RulesParser.parse(rules), view))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), view))
                 .hasSize(count)
                 .allMatch(warning -> warning.contains("leaves out team, so the groups of user \"a\" share a check"));
     }
 
     @Test
-    void warnsIfADroppedLabelLimitsTheRightToPush() throws InvalidRulesException {
+    void warnsIfPushPermissionDependsOnDroppedLabel() throws InvalidRulesException {
         String rules =
                 "{rules: [{match: '{}', aggregate: true, drop_labels: team}], access: [{user: a, match: 'team=\"a\"', may: push}]}";
 
-        assertThat(IneffectiveSettings.of(RulesParser.parse(rules), view))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), view))
                 .singleElement()
                 .asString()
                 .contains("user \"a\" adds to totals outside");
-        assertThat(IneffectiveSettings.of(
+        assertThat(IneffectiveSettings.findWarnings(
                         RulesParser.parse(rules.replace("'{}'", "'job=\"web\"'").replace("team=", "job=\"etl\",team=")),
                         view))
                 .isEmpty();
     }
 
     @Test
-    void acceptsSettingsForMetricsThatAreStillToCome() throws InvalidRulesException {
+    void acceptsSettingsForMetricsNotYetPushed() throws InvalidRulesException {
         assertThat(
                         warnings(
                                 "expire_after: never, aggregate: true, drop_labels: [id], gauges: {level: sum, '*l*': max, 'new_*': sum, '*': min}"))
@@ -111,12 +111,12 @@ class IneffectiveSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"job", "[le]", "'a, b'", "'session_*'"})
-    void labelsThatCannotBeDroppedAreRefused(String labels) {
+    void rejectsInvalidDropLabels(String labels) {
         assertThatThrownBy(() -> warnings("aggregate: true, drop_labels: " + labels))
                 .hasMessageContaining("the name of one label");
     }
 
     private List<String> warnings(String settings) throws InvalidRulesException {
-        return IneffectiveSettings.of(RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), view);
+        return IneffectiveSettings.findWarnings(RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), view);
     }
 }

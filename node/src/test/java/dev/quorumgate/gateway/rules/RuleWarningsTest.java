@@ -18,8 +18,8 @@ class RuleWarningsTest {
             access: [{user: '*', may: push}]                                                  | no user may scrape
             access: [{user: ann, may: admin}]                                                 | cannot authenticate
             """)
-    void warnsAboutProbableMistakes(String yaml, String warning) throws InvalidRulesException {
-        assertThat(RuleWarnings.of(
+    void warnsAboutLikelyConfigurationErrors(String yaml, String warning) throws InvalidRulesException {
+        assertThat(RuleWarnings.find(
                         Rules.NONE,
                         RulesParser.parse(yaml),
                         Map.of("n1", new AuthenticationConfig(List.of(), false, false))))
@@ -29,20 +29,20 @@ class RuleWarningsTest {
     }
 
     @Test
-    void asksOnceToCheckTheNamesOfCertificates() throws InvalidRulesException {
+    void warnsOnceToCheckCertificateUserNames() throws InvalidRulesException {
         Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
-        Map<String, AuthenticationConfig> logins = Map.of("n1", new AuthenticationConfig(List.of(), true, true));
+        Map<String, AuthenticationConfig> authConfigs = Map.of("n1", new AuthenticationConfig(List.of(), true, true));
 
-        assertThat(RuleWarnings.of(Rules.NONE, rules, logins))
+        assertThat(RuleWarnings.find(Rules.NONE, rules, authConfigs))
                 .singleElement()
                 .asString()
                 .contains("spelling of \"a\"");
-        assertThat(RuleWarnings.of(rules, rules, logins)).isEmpty();
+        assertThat(RuleWarnings.find(rules, rules, authConfigs)).isEmpty();
     }
 
     @Test
-    void warnsWhenAccessControlEnds() throws InvalidRulesException {
-        assertThat(RuleWarnings.of(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, Map.of()))
+    void warnsWhenAccessControlIsRemoved() throws InvalidRulesException {
+        assertThat(RuleWarnings.find(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, Map.of()))
                 .singleElement()
                 .asString()
                 .contains("every client has all permissions");

@@ -46,7 +46,7 @@ class RulesParserTest {
             {rules: [], rules: []}                         | 1:13: 'rules' is a duplicate of line 1; merge the two
             access: [{user: a}]                            | 1:10: may: expected at least one of
             """)
-    void reportsAMistakeAtItsPlace(String yaml, String message) {
+    void reportsErrorWithLineAndColumn(String yaml, String message) {
         assertThatThrownBy(() -> RulesParser.parse(yaml))
                 .message()
                 .startsWith(message)
@@ -55,19 +55,19 @@ class RulesParserTest {
 
     @ParameterizedTest
     @CsvSource({"90s, PT90S, P1D", "1.5h, PT90M, P1D", "1d12h, PT36H, PT36H", "2w1d, P15D, P15D"})
-    void readsDurations(String text, Duration after, Duration kept) throws InvalidRulesException {
+    void parsesDurations(String text, Duration expireAfter, Duration keepPushTime) throws InvalidRulesException {
         assertThat(RulesParser.parse("rules: [{match: '{}', expire_after: " + text + "}]")
                         .list()
                         .get(0)
                         .expiry())
-                .contains(new Rule.Expiry(after, kept));
+                .contains(new Rule.Expiry(expireAfter, keepPushTime));
     }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {"pod | [pod]", "[pod, build, pod] | [build, pod]", "[] | []"})
-    void readsRunLabels(String text, String names) throws InvalidRulesException {
+    void parsesRunLabels(String text, String names) throws InvalidRulesException {
         Rule rule = RulesParser.parse("rules: [{match: '{}', run_labels: " + text + "}]")
                 .list()
                 .get(0);
@@ -76,7 +76,7 @@ class RulesParserTest {
     }
 
     @Test
-    void refusesDocumentsThatAreTooLarge() {
+    void rejectsOversizedDocuments() {
         assertThatThrownBy(() -> RulesParser.parse("#".repeat(70_000))).hasMessageContaining("65536 bytes");
         assertThatThrownBy(() -> RulesParser.parse("rules:\n" + "- {match: '{}', max_groups: 1}\n".repeat(201)))
                 .hasMessageContaining("at most 200");
@@ -86,7 +86,7 @@ class RulesParserTest {
     }
 
     @Test
-    void explainsAnEntryBelowTheEmptyList() {
+    void explainsListItemAfterEmptyListLiteral() {
         assertThatThrownBy(() -> RulesParser.parse("rules: []\n  - match: '{}'\n"))
                 .hasMessageContaining("does not follow '[]'");
     }

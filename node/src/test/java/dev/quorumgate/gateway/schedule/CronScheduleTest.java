@@ -31,33 +31,33 @@ class CronScheduleTest {
             second of two       | 30 2 * * *   | 10-31T02:30:00+01 | 11-01T02:30+01 | 11-01T03:30+01
             in the second hour  | */20 * * * * | 10-31T02:00:00+01 | 10-31T03:00+01 | 10-31T04:00+01
             """)
-    void findsTheNextRun(String name, String cron, String lastRun, String expected, String overdue) {
-        DueTime due = schedule(cron).after(time(lastRun));
+    void computesNextRunAndDeadline(String name, String cron, String lastRun, String expected, String overdue) {
+        DueTime due = schedule(cron).nextDueTime(parseEpochSecond(lastRun));
 
-        assertThat(due.expected()).isEqualTo(time(expected));
-        assertThat(due.overdue()).isEqualTo(time(overdue));
+        assertThat(due.expected()).isEqualTo(parseEpochSecond(expected));
+        assertThat(due.overdue()).isEqualTo(parseEpochSecond(overdue));
     }
 
     @Test
-    void theGraceOfARuleCountsFromTheSecondOfTwoTimes() {
-        DueTime due = schedule("30 2 * * *").after(time("10-30T02:30+02")).with(Optional.of(Duration.ofMinutes(5)));
+    void graceStartsAtSecondOccurrenceInDstOverlap() {
+        DueTime due = schedule("30 2 * * *").nextDueTime(parseEpochSecond("10-30T02:30+02")).withGrace(Optional.of(Duration.ofMinutes(5)));
 
-        assertThat(due.overdue()).isEqualTo(time("10-31T02:35+01"));
+        assertThat(due.overdue()).isEqualTo(parseEpochSecond("10-31T02:35+01"));
         assertThat(due.isOverdue(due.overdueAt())).isFalse();
         assertThat(due.isOverdue(due.overdueAt().plusSeconds(1))).isTrue();
     }
 
     @Test
-    void aTimeThatIsSkippedEachYearIsNotDueForCenturies() {
-        DueTime due = schedule("30 2 25-31 3 */7").after(time("01-01T00:00+01"));
+    void timeAlwaysInDstGapIsNotDueForCenturies() {
+        DueTime due = schedule("30 2 25-31 3 */7").nextDueTime(parseEpochSecond("01-01T00:00+01"));
 
         assertThat(due.expected())
                 .isGreaterThan(
-                        time("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
+                        parseEpochSecond("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
     }
 
     @Test
-    void theIntervalIsTheShortestPause() {
+    void intervalIsShortestGapBetweenRuns() {
         assertThat(schedule("0 9,17 * * 1-5").interval()).hasHours(8);
         assertThat(schedule("@monthly").interval()).hasDays(28);
     }
@@ -66,7 +66,7 @@ class CronScheduleTest {
         return new CronSchedule(Cron.parse(cron), ZoneId.of("Europe/Berlin"));
     }
 
-    private static long time(String text) {
+    private static long parseEpochSecond(String text) {
         return OffsetDateTime.parse("2027-" + text + ":00").toEpochSecond();
     }
 }

@@ -51,11 +51,11 @@ class CronTest {
             0 0 1-7 * */7      | 2027-01-03T00:00 | 2027-02-07T00:00
             0 0 29 2 */7       | 2032-02-29T00:00 | 2060-02-29T00:00
             """)
-    void findsTheNextTimes(String text, LocalDateTime first, LocalDateTime second) {
-        Cron cron = Cron.parse(text);
+    void computesNextRunTimes(String expression, LocalDateTime first, LocalDateTime second) {
+        Cron cron = Cron.parse(expression);
 
-        assertThat(cron.next(FRIDAY_NOON)).isEqualTo(first);
-        assertThat(cron.next(first.plusSeconds(59))).isEqualTo(second);
+        assertThat(cron.nextOccurrence(FRIDAY_NOON)).isEqualTo(first);
+        assertThat(cron.nextOccurrence(first.plusSeconds(59))).isEqualTo(second);
     }
 
     @ParameterizedTest(name = "[{0}]")
@@ -89,12 +89,12 @@ class CronTest {
             0 0 30 2 *             | does not occur
             0 0 31 apr,jun *       | does not occur
             """)
-    void namesTheError(String text, String message) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Cron.parse(text)).withMessageContaining(message);
+    void rejectsInvalidExpressionWithExplanation(String expression, String message) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Cron.parse(expression)).withMessageContaining(message);
     }
 
     @Test
-    void ignoresExtraBlanks() {
+    void ignoresExtraWhitespace() {
         assertThat(Cron.parse(" 0\t3  * * *\n"))
                 .isEqualTo(Cron.parse("0 3 * * *"))
                 .hasToString("0 3 * * *");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class CroniterTest {
-    private static final Path FETCH = Path.of("../cluster-tests/src/test/clients/fetch");
+    private static final Path FETCH_SCRIPT = Path.of("../cluster-tests/src/test/clients/fetch");
 
     /**
      * The start of the compared period, which is in the past because Java and Python may disagree about future time
@@ -46,7 +46,7 @@ class CroniterTest {
             "Asia/Kolkata",
             "Pacific/Chatham");
 
-    private static final List<String> FIXED = List.of(
+    private static final List<String> FIXED_EXPRESSIONS = List.of(
             "@daily",
             "@weekly",
             "@monthly",
@@ -100,50 +100,50 @@ class CroniterTest {
 
     @Test
     void schedulesAgreeWithCroniter() throws IOException, InterruptedException {
-        boolean isFetched = run(new ProcessBuilder(FETCH.toString(), "croniter"));
+        boolean isFetched = runProcess(new ProcessBuilder(FETCH_SCRIPT.toString(), "croniter"));
         assumeTrue(isFetched || "true".equals(System.getenv("CI")), "skipped: croniter cannot be fetched");
         assertThat(isFetched).as("croniter was fetched").isTrue();
         String library = Files.readString(directory.resolve("out")).strip();
-        List<String> expressions = new ArrayList<>(FIXED);
+        List<String> expressions = new ArrayList<>(FIXED_EXPRESSIONS);
         Random random = new Random(1);
         for (int i = 0; i < RANDOM_EXPRESSIONS; i++) {
-            expressions.add(expression(random));
+            expressions.add(randomExpression(random));
         }
-        String rest = "|" + String.join(" ", ZONES) + "|" + FIRST_YEAR + "|" + (FIRST_YEAR + YEARS);
+        String suffix = "|" + String.join(" ", ZONES) + "|" + FIRST_YEAR + "|" + (FIRST_YEAR + YEARS);
         Path input = Files.write(
                 directory.resolve("in"),
-                expressions.stream().map(text -> text + rest).toList());
+                expressions.stream().map(text -> text + suffix).toList());
         ProcessBuilder python = new ProcessBuilder("python3", "-B", "-c", SCRIPT).redirectInput(input.toFile());
         python.environment().put("PYTHONPATH", library);
-        assertThat(run(python)).as(Files.readString(directory.resolve("err"))).isTrue();
+        assertThat(runProcess(python)).as(Files.readString(directory.resolve("err"))).isTrue();
 
         SoftAssertions softly = new SoftAssertions();
         try (var lines = Files.newBufferedReader(directory.resolve("out"), UTF_8)) {
             for (String text : expressions) {
                 for (String zone : ZONES) {
-                    List<String> theirs = List.of(lines.readLine().split(" ", -1));
-                    List<String> ours = times(new CronSchedule(Cron.parse(text), ZoneId.of(zone)));
-                    int same = 0;
-                    while (same < Math.min(ours.size(), theirs.size())
-                            && ours.get(same).equals(theirs.get(same))) {
-                        same++;
+                    List<String> expected = List.of(lines.readLine().split(" ", -1));
+                    List<String> actual = listDueTimes(new CronSchedule(Cron.parse(text), ZoneId.of(zone)));
+                    int matching = 0;
+                    while (matching < Math.min(actual.size(), expected.size())
+                            && actual.get(matching).equals(expected.get(matching))) {
+                        matching++;
                     }
-                    softly.assertThat(ours.stream().skip(same).findFirst())
+                    softly.assertThat(actual.stream().skip(matching).findFirst())
                             .as("%s in %s", text, zone)
-                            .isEqualTo(theirs.stream().skip(same).findFirst());
+                            .isEqualTo(expected.stream().skip(matching).findFirst());
                 }
             }
         }
         softly.assertAll();
     }
 
-    private static List<String> times(CronSchedule schedule) {
+    private static List<String> listDueTimes(CronSchedule schedule) {
         LocalDate first = LocalDate.of(FIRST_YEAR, 1, 1);
         long end = first.plusYears(YEARS).atStartOfDay(schedule.zone()).toEpochSecond();
         List<String> times = new ArrayList<>();
-        for (DueTime due = schedule.next(first.atStartOfDay(schedule.zone()).toEpochSecond());
+        for (DueTime due = schedule.nextOccurrence(first.atStartOfDay(schedule.zone()).toEpochSecond());
                 due.expected() < end;
-                due = schedule.next(due.expected())) {
+                due = schedule.nextOccurrence(due.expected())) {
             times.add(due.expected() + "-" + due.latest());
         }
         return times;
@@ -153,17 +153,17 @@ class CroniterTest {
      * Returns a random cron expression with few runs per day, because croniter is slow. Half of the expressions fall in
      * the hours of DST transitions.
      */
-    private static String expression(Random random) {
+    private static String randomExpression(Random random) {
         return String.join(
                 " ",
                 random.nextInt(4) == 0 ? "*/" + random.nextInt(30, 60) : "" + random.nextInt(60),
                 random.nextBoolean() ? "" + random.nextInt(4) : random.nextInt(12) + "-23/" + random.nextInt(8, 20),
-                field(random, 1, 28),
-                field(random, 1, 12),
-                field(random, 0, 6));
+                randomField(random, 1, 28),
+                randomField(random, 1, 12),
+                randomField(random, 0, 6));
     }
 
-    private static String field(Random random, int min, int max) {
+    private static String randomField(Random random, int min, int max) {
         int low = random.nextInt(min + 1, max);
         int high = random.nextInt(low + 1, max + 1);
         return switch (random.nextInt(7)) {
@@ -176,7 +176,7 @@ class CroniterTest {
         };
     }
 
-    private boolean run(ProcessBuilder command) throws IOException, InterruptedException {
+    private boolean runProcess(ProcessBuilder command) throws IOException, InterruptedException {
         Process process = command.redirectOutput(directory.resolve("out").toFile())
                 .redirectError(directory.resolve("err").toFile())
                 .start();

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class OnCalendarLineTest {
     private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
-    private static final int TIMES = 12;
+    private static final int ITERATIONS = 12;
 
     @Test
-    void systemdFindsTheSameTimes() throws Exception {
+    void nextRunTimesMatchSystemd() throws Exception {
         assumeTrue(Files.isExecutable(ANALYZE), "skipped: the program 'systemd-analyze' is missing");
         List<String> lines = new ArrayList<>(
                 List.of("minutely hourly daily weekly monthly quarterly semiannually yearly annually".split(" ", -1)));
@@ -48,7 +48,7 @@ class OnCalendarLineTest {
             }
         }
         ProcessBuilder command = new ProcessBuilder(
-                        ANALYZE.toString(), "calendar", "--iterations=" + TIMES, "--base-time=2027-01-01 12:00:59")
+                        ANALYZE.toString(), "calendar", "--iterations=" + ITERATIONS, "--base-time=2027-01-01 12:00:59")
                 .redirectErrorStream(true);
         command.command().addAll(lines);
         command.environment().put("TZ", "UTC");
@@ -56,16 +56,16 @@ class OnCalendarLineTest {
         List<LocalDateTime> times = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d) (\\d\\d:\\d\\d)")
                 .matcher(output)
                 .results()
-                .map(found -> LocalDateTime.parse(found.group(1) + "T" + found.group(2)))
+                .map(match -> LocalDateTime.parse(match.group(1) + "T" + match.group(2)))
                 .toList();
 
-        assertThat(times.size()).isEqualTo(TIMES * lines.size());
+        assertThat(times.size()).isEqualTo(ITERATIONS * lines.size());
         for (int i = 0; i < lines.size(); i++) {
-            assertThat(Stream.iterate(LocalDateTime.parse("2027-01-01T12:00"), Cron.parse(lines.get(i))::next)
+            assertThat(Stream.iterate(LocalDateTime.parse("2027-01-01T12:00"), Cron.parse(lines.get(i))::nextOccurrence)
                             .skip(1)
-                            .limit(TIMES))
+                            .limit(ITERATIONS))
                     .as(lines.get(i))
-                    .isEqualTo(times.subList(TIMES * i, TIMES * (i + 1)));
+                    .isEqualTo(times.subList(ITERATIONS * i, ITERATIONS * (i + 1)));
         }
     }
 }

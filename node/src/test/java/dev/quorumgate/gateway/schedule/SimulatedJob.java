@@ -26,26 +26,26 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
 
     /** Generates the start times of a job's runs. */
     interface Scheduler {
-        LongStream starts(ZonedDateTime from, ZonedDateTime to, Random random);
+        LongStream startTimes(ZonedDateTime from, ZonedDateTime to, Random random);
     }
 
     private record Push(long time, int run, int host) {}
 
     /** False alarm and detection statistics, accumulated over any number of simulated jobs. */
-    static final class Tally {
+    static final class Statistics {
         final List<String> lateAlarms = new ArrayList<>();
 
         /**
          * For each run after the learning phase, the seconds until the job would have become overdue if the run had
          * been missed.
          */
-        final LongStream.Builder notices = LongStream.builder();
+        final LongStream.Builder detectionDelays = LongStream.builder();
 
         /** The maximum number of false alarms that any job raised in its learning phase. */
-        int mostEarlyAlarms;
+        int earlyAlarmsMax;
 
-        long irregular;
-        long unjudged;
+        long irregularRuns;
+        long runsWithoutSchedule;
     }
 
     static SimulatedJob of(Scheduler scheduler, int delay) {
@@ -54,7 +54,7 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
 
     static Scheduler cron(String... lines) {
         return (from, to, random) -> List.of(lines).stream()
-                .flatMapToLong(line -> cron(line, any -> true).starts(from, to, random));
+                .flatMapToLong(line -> cron(line, any -> true).startTimes(from, to, random));
     }
 
     /**
@@ -67,9 +67,9 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
         return (from, to, random) -> {
             LongStream.Builder starts = LongStream.builder();
             ZoneId zone = from.getZone();
-            for (LocalDateTime time = cron.next(from.toLocalDateTime());
+            for (LocalDateTime time = cron.nextOccurrence(from.toLocalDateTime());
                     time.isBefore(to.toLocalDateTime());
-                    time = cron.next(time)) {
+                    time = cron.nextOccurrence(time)) {
                 if (followsClock) {
                     zone.getRules().getValidOffsets(time).stream()
                             .mapToLong(time::toEpochSecond)
@@ -86,20 +86,20 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
      * Returns a scheduler like systemd's {@code OnUnitInactiveSec}: the interval starts when the previous run ends, and
      * {@code AccuracySec} adds up to a minute.
      */
-    static Scheduler afterInactive(int pause, int shortestRun, int longestRun) {
+    static Scheduler fixedDelayScheduler(int interval, int shortestRun, int longestRun) {
         return (from, to, random) -> LongStream.iterate(
                 from.toEpochSecond(),
                 time -> time < to.toEpochSecond(),
-                time -> time + pause + random.nextInt(60) + random.nextInt(shortestRun, longestRun));
+                time -> time + interval + random.nextInt(60) + random.nextInt(shortestRun, longestRun));
     }
 
     /**
      * Returns a scheduler like a CI service in UTC: most runs wait a few minutes for a runner, and one in twenty waits
      * up to {@code longestWait} seconds.
      */
-    static Scheduler queued(String line, int longestWait) {
+    static Scheduler ciScheduler(String line, int longestWait) {
         return (from, to, random) -> cron(line)
-                .starts(from.withZoneSameInstant(ZoneId.of("UTC")), to, random)
+                .startTimes(from.withZoneSameInstant(ZoneId.of("UTC")), to, random)
                 .map(time -> time + random.nextInt(120, random.nextInt(20) == 0 ? longestWait : longestWait / 4));
     }
 
@@ -107,53 +107,53 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
      * Simulates the job, and evaluates its learned schedule before each push. The learning phase lasts 22 days, and at
      * least 13 runs.
      */
-    void run(ZonedDateTime from, ZonedDateTime to, Random random, Tally tally) {
-        List<Push> all = pushes(from, to, random);
-        Push previous = all.get(0);
+    void run(ZonedDateTime from, ZonedDateTime to, Random random, Statistics stats) {
+        List<Push> allPushes = generatePushes(from, to, random);
+        Push previous = allPushes.get(0);
         PushHistory history = PushHistory.of(previous.time);
         long hostsSeen = 1L << previous.host;
         int earlyAlarms = 0;
-        for (Push push : all.subList(1, all.size())) {
-            boolean isLearning = push.run < 13 || push.time < history.first() + 22 * DAY;
+        for (Push push : allPushes.subList(1, allPushes.size())) {
+            boolean isLearning = push.run < 13 || push.time < history.firstPushSeconds() + 22 * DAY;
             // A gap within the minimum tolerance is never overdue. Skipping its evaluation saves much time.
-            boolean isSafe = push.run == previous.run && push.time - previous.time <= DueTime.tolerance(0);
-            Optional<LearnedSchedule> schedule = isSafe ? Optional.empty() : LearnedSchedule.of(history);
+            boolean isWithinTolerance = push.run == previous.run && push.time - previous.time <= DueTime.toleranceFor(0);
+            Optional<LearnedSchedule> schedule = isWithinTolerance ? Optional.empty() : LearnedSchedule.of(history);
             long overdue = schedule.isEmpty()
                     ? Long.MAX_VALUE
-                    : schedule.get().after(history.last()).overdue();
+                    : schedule.get().nextDueTime(history.lastPushSeconds()).overdue();
             if (overdue < push.time) {
                 earlyAlarms += isLearning ? 1 : 0;
                 if (!isLearning) {
-                    tally.lateAlarms.add(Instant.ofEpochSecond(overdue).atZone(from.getZone()) + ": " + schedule);
+                    stats.lateAlarms.add(Instant.ofEpochSecond(overdue).atZone(from.getZone()) + ": " + schedule);
                 }
             }
             if (!isLearning && push.run > previous.run) {
                 if (schedule.isEmpty()) {
-                    tally.unjudged++;
+                    stats.runsWithoutSchedule++;
                 } else {
-                    tally.notices.add(overdue - push.time);
-                    tally.irregular += schedule.get().isRegular() ? 0 : 1;
+                    stats.detectionDelays.add(overdue - push.time);
+                    stats.irregularRuns += schedule.get().isRegular() ? 0 : 1;
                 }
             }
-            history = history.with(push.time, (hostsSeen & (1L << push.host)) != 0, PushHistory.Depth.FULL);
+            history = history.with(push.time, (hostsSeen & (1L << push.host)) != 0, PushHistory.Retention.FULL);
             hostsSeen |= 1L << push.host;
             previous = push;
         }
-        tally.mostEarlyAlarms = Math.max(tally.mostEarlyAlarms, earlyAlarms);
+        stats.earlyAlarmsMax = Math.max(stats.earlyAlarmsMax, earlyAlarms);
     }
 
-    private List<Push> pushes(ZonedDateTime from, ZonedDateTime to, Random random) {
-        long[] starts = scheduler.starts(from, to, random).sorted().toArray();
-        List<Push> all = new ArrayList<>();
+    private List<Push> generatePushes(ZonedDateTime from, ZonedDateTime to, Random random) {
+        long[] starts = scheduler.startTimes(from, to, random).sorted().toArray();
+        List<Push> allPushes = new ArrayList<>();
         for (int run = 0; run < starts.length; run++) {
             for (int host = 0; host < hosts; host++) {
                 long time = starts[run] + random.nextInt(delay + 1);
                 for (int push = 0; push < pushes; push++) {
-                    all.add(new Push(time + 60L * push, run, host));
+                    allPushes.add(new Push(time + 60L * push, run, host));
                 }
             }
         }
-        all.sort(Comparator.comparingLong(Push::time));
-        return all;
+        allPushes.sort(Comparator.comparingLong(Push::time));
+        return allPushes;
     }
 }

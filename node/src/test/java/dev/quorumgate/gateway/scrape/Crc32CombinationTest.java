@@ -15,14 +15,14 @@ class Crc32CombinationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void isTheCrcOfBothPieces(int seed) {
+    void combinedCrcEqualsCrcOfConcatenation(int seed) {
         Random random = new Random(seed);
         byte[] bytes = new byte[random.nextInt(100_000)];
         random.nextBytes(bytes);
-        int cut = random.nextInt(bytes.length + 1);
+        int split = random.nextInt(bytes.length + 1);
 
         int combined = Crc32Combination.combine(
-                crc(bytes, 0, cut), crc(bytes, cut, bytes.length), Crc32Combination.shift(bytes.length - cut));
+                crc(bytes, 0, split), crc(bytes, split, bytes.length), Crc32Combination.computeShiftFactor(bytes.length - split));
 
         assertThat(combined).isEqualTo(crc(bytes, 0, bytes.length));
     }

@@ -28,10 +28,10 @@ class GoldenFilesTest {
 
     @BeforeAll
     static void push() throws IOException {
-        gateway = new TestGateway().push(TestPushes.key("golden"), TestGateway.DELIMITED, RoundTripTest.body(pushed()));
+        gateway = new TestGateway().push(TestPushes.key("golden"), TestGateway.DELIMITED, RoundTripTest.encodeFamilies(readPushedFamilies()));
     }
 
-    static Stream<Arguments> files() {
+    static Stream<Arguments> goldenFiles() {
         return Stream.of("allow-utf-8", "underscores", "dots", "values")
                 .flatMap(escaping -> Stream.of(
                         Arguments.of(escaping + ".txt", TestGateway.TEXT + ";escaping=" + escaping),
@@ -42,9 +42,9 @@ class GoldenFilesTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("files")
-    void comesOutAsEver(String file, String accept) throws IOException {
-        String scraped = gateway.text(accept);
+    @MethodSource("goldenFiles")
+    void scrapeMatchesGoldenFile(String file, String accept) throws IOException {
+        String scraped = gateway.scrapeText(accept);
 
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(DIRECTORY.resolve(file), scraped);
@@ -55,24 +55,24 @@ class GoldenFilesTest {
     @Test
     void exposesProtobufWithoutLoss() throws IOException {
         List<MetricFamily> scraped =
-                RoundTripTest.families(gateway.scrape(TestGateway.DELIMITED + ";escaping=allow-utf-8"));
+                RoundTripTest.parseFamilies(gateway.scrape(TestGateway.DELIMITED + ";escaping=allow-utf-8"));
 
         assertThat(scraped.stream().filter(family -> !family.getName().startsWith("push_")))
-                .containsExactlyElementsOf(pushed().stream()
-                        .map(family -> RoundTripTest.labelled(family, "golden"))
+                .containsExactlyElementsOf(readPushedFamilies().stream()
+                        .map(family -> RoundTripTest.withGroupingLabels(family, "golden"))
                         .map(family -> family.getName().endsWith("_" + family.getUnit())
                                 ? family
                                 : family.toBuilder().clearUnit().build())
                         .toList());
     }
 
-    private static List<MetricFamily> pushed() throws IOException {
+    private static List<MetricFamily> readPushedFamilies() throws IOException {
         return Stream.of(Files.readString(DIRECTORY.resolve("pushed.textproto")).split("---\n"))
-                .map(GoldenFilesTest::parsed)
+                .map(GoldenFilesTest::parseFamily)
                 .toList();
     }
 
-    private static MetricFamily parsed(String text) {
+    private static MetricFamily parseFamily(String text) {
         try {
             return TextFormat.parse(text, MetricFamily.class);
         } catch (TextFormat.ParseException e) {

@@ -27,11 +27,11 @@ class OpenMetricsScrapeTest {
             a histogram that is empty              | # TYPE h histogram;h_sum 0;h_count 0
             untyped ones called like its parts     | h_bucket{le="x"} 1;h_sum -1;h_count -1
             """)
-    void tellsWhatItCan(String name, String body) throws IOException {
-        TestGateway gateway = new TestGateway().push("a", lines(body));
+    void usesOpenMetricsForRepresentableMetrics(String name, String body) throws IOException {
+        TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines(body));
 
-        assertThat(gateway.answer(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
-        assertThat(gateway.text(TestGateway.OPENMETRICS)).endsWith("\n# EOF\n");
+        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
+        assertThat(gateway.scrapeText(TestGateway.OPENMETRICS)).endsWith("\n# EOF\n");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -59,11 +59,11 @@ class OpenMetricsScrapeTest {
             less in all buckets than in all            | # TYPE h histogram;h_bucket{le="+Inf"} 1;h_sum 1;h_count 2
             half an observation                        | # TYPE h histogram;h_bucket{le="1"} 0.5;h_sum 1;h_count 0.5
             """)
-    void isTextWhereItCannotTellAll(String name, String body) throws IOException {
-        TestGateway gateway = new TestGateway().push("a", lines(body)).push("b", "fine 1\n");
+    void fallsBackToTextForUnrepresentableMetrics(String name, String body) throws IOException {
+        TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines(body)).push("b", "fine 1\n");
         String accept = TestGateway.OPENMETRICS + ";escaping=dots";
 
-        assertThat(gateway.answer(accept).format())
+        assertThat(gateway.newScrape(accept).format())
                 .isEqualTo(ExpositionFormat.negotiate(TestGateway.TEXT + ";escaping=dots"));
         assertThat(gateway.scrape(accept)).isEqualTo(gateway.scrape(TestGateway.TEXT));
     }
@@ -75,41 +75,41 @@ class OpenMetricsScrapeTest {
             a counter exemplar  | unknown | # TYPE c counter;c_total 1 # {id="7"} 1
             a bucket exemplar   | unknown | # TYPE h histogram;h_bucket{le="+Inf"} 1 # {id="7"} 1;h_sum 1;h_count 1
             """)
-    void aCounterWithoutTheSuffixKeepsItsTypeUnlessExemplarsWouldBeLost(String name, String type, String other)
+    void counterWithoutSuffixKeepsTypeUnlessExemplarsWouldBeLost(String name, String type, String otherBody)
             throws IOException {
-        TestGateway gateway = new TestGateway().push("b", lines(other + ";# EOF"));
-        assertThat(gateway.text(PROMETHEUS_3)).endsWith("# EOF\n");
+        TestGateway gateway = new TestGateway().push("b", semicolonsToNewlines(otherBody + ";# EOF"));
+        assertThat(gateway.scrapeText(PROMETHEUS_3)).endsWith("# EOF\n");
 
-        String scrape = gateway.push("a", lines("# TYPE rows counter;rows 1")).text(PROMETHEUS_3);
+        String scrape = gateway.push("a", semicolonsToNewlines("# TYPE rows counter;rows 1")).scrapeText(PROMETHEUS_3);
 
         assertThat(scrape).contains("# TYPE rows " + type + "\n");
-        assertThat(scrape.contains("# {id=")).isEqualTo(other.contains("# {id="));
-        gateway.push("b", lines(other.replace(" # {id=\"7\"} 1", "") + ";# EOF"));
-        assertThat(gateway.text(PROMETHEUS_3)).contains("# TYPE rows counter\n");
+        assertThat(scrape.contains("# {id=")).isEqualTo(otherBody.contains("# {id="));
+        gateway.push("b", semicolonsToNewlines(otherBody.replace(" # {id=\"7\"} 1", "") + ";# EOF"));
+        assertThat(gateway.scrapeText(PROMETHEUS_3)).contains("# TYPE rows counter\n");
     }
 
     @Test
-    void offersOpenMetricsAgainOnceItCanExpressEverything() throws IOException {
-        TestGateway gateway = new TestGateway().push("a", lines("# TYPE c_total counter;c_total -1"));
-        Scrape before = gateway.answer(TestGateway.OPENMETRICS);
+    void resumesOpenMetricsOnceAllMetricsAreRepresentable() throws IOException {
+        TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines("# TYPE c_total counter;c_total -1"));
+        Scrape before = gateway.newScrape(TestGateway.OPENMETRICS);
 
-        gateway.push("a", lines("# TYPE c_total counter;c_total 1"));
+        gateway.push("a", semicolonsToNewlines("# TYPE c_total counter;c_total 1"));
 
         assertThat(before.format().encoding()).isEqualTo(Encoding.TEXT);
-        assertThat(gateway.text(TestGateway.OPENMETRICS)).startsWith("""
+        assertThat(gateway.scrapeText(TestGateway.OPENMETRICS)).startsWith("""
                 # TYPE c counter
                 c_total{instance="",job="a"} 1
                 """);
     }
 
     @Test
-    void aGaugeHistogramKeepsItsPushedNamesInEachFormat() throws IOException {
+    void gaugeHistogramKeepsPushedNamesInBothTextFormats() throws IOException {
         TestGateway gateway = new TestGateway()
-                .push("a", lines("# TYPE w gaugehistogram;w_bucket{le=\"+Inf\"} 5;w_gcount 5;w_gsum 42;# EOF"));
+                .push("a", semicolonsToNewlines("# TYPE w gaugehistogram;w_bucket{le=\"+Inf\"} 5;w_gcount 5;w_gsum 42;# EOF"));
 
-        assertThat(gateway.answer(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
+        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
         for (String accept : List.of(TestGateway.OPENMETRICS, TestGateway.TEXT)) {
-            assertThat(gateway.text(accept).lines().filter(line -> line.startsWith("w")))
+            assertThat(gateway.scrapeText(accept).lines().filter(line -> line.startsWith("w")))
                     .containsExactly(
                             "w_bucket{instance=\"\",job=\"a\",le=\"+Inf\"} 5",
                             "w_sum{instance=\"\",job=\"a\"} 42",
@@ -120,14 +120,14 @@ class OpenMetricsScrapeTest {
     }
 
     @Test
-    void endsAnEmptyScrape() throws IOException {
+    void emptyScrapeEndsWithEofMarker() throws IOException {
         Scrape scrape = new Scrape(
                 StateView.EMPTY, List.of(), ExpositionFormat.negotiate(TestGateway.OPENMETRICS), new ScrapeCache(0));
 
-        assertThat(TestGateway.text(scrape)).isEqualTo("# EOF\n");
+        assertThat(TestGateway.scrapeText(scrape)).isEqualTo("# EOF\n");
     }
 
-    private static String lines(String body) {
+    private static String semicolonsToNewlines(String body) {
         return body.replace(';', '\n') + "\n";
     }
 }

@@ -48,14 +48,14 @@ final class RandomFamilies {
                 family.setUnit("seconds");
             }
             for (int metrics = 1 + random.nextInt(3); metrics > 0; metrics--) {
-                family.addMetric(metric(type, family.getMetricCount()));
+                family.addMetric(randomMetric(type, family.getMetricCount()));
             }
             families.add(family.build());
         }
         return families;
     }
 
-    private Metric metric(MetricType type, int number) {
+    private Metric randomMetric(MetricType type, int number) {
         Metric.Builder metric = Metric.newBuilder().addLabel(label("number", Integer.toString(number)));
         for (String name : NAMES) {
             if (random.nextInt(5) == 0) {
@@ -63,61 +63,61 @@ final class RandomFamilies {
             }
         }
         return switch (type) {
-            case COUNTER -> metric.setCounter(counter()).build();
-            case GAUGE -> metric.setGauge(Gauge.newBuilder().setValue(number())).build();
+            case COUNTER -> metric.setCounter(randomCounter()).build();
+            case GAUGE -> metric.setGauge(Gauge.newBuilder().setValue(randomValue())).build();
             case UNTYPED ->
-                metric.setUntyped(Untyped.newBuilder().setValue(number())).build();
-            case SUMMARY -> metric.setSummary(summary()).build();
+                metric.setUntyped(Untyped.newBuilder().setValue(randomValue())).build();
+            case SUMMARY -> metric.setSummary(randomSummary()).build();
             case HISTOGRAM, GAUGE_HISTOGRAM ->
-                metric.setHistogram(random.nextBoolean() ? classic() : nativeOne())
+                metric.setHistogram(random.nextBoolean() ? randomClassicHistogram() : randomNativeHistogram())
                         .build();
         };
     }
 
-    private Counter.Builder counter() {
-        Counter.Builder counter = Counter.newBuilder().setValue(number());
+    private Counter.Builder randomCounter() {
+        Counter.Builder counter = Counter.newBuilder().setValue(randomValue());
         if (random.nextBoolean()) {
-            counter.setExemplar(exemplar());
+            counter.setExemplar(randomExemplar());
         }
-        return random.nextBoolean() ? counter.setCreatedTimestamp(time()) : counter;
+        return random.nextBoolean() ? counter.setCreatedTimestamp(randomTimestamp()) : counter;
     }
 
-    private Summary.Builder summary() {
+    private Summary.Builder randomSummary() {
         Summary.Builder summary =
-                Summary.newBuilder().setSampleCount(random.nextInt(1000)).setSampleSum(number());
-        for (double at : new double[] {0, 0.5, 0.99, 1}) {
+                Summary.newBuilder().setSampleCount(random.nextInt(1000)).setSampleSum(randomValue());
+        for (double quantile : new double[] {0, 0.5, 0.99, 1}) {
             if (random.nextBoolean()) {
-                summary.addQuantile(Quantile.newBuilder().setQuantile(at).setValue(number()));
+                summary.addQuantile(Quantile.newBuilder().setQuantile(quantile).setValue(randomValue()));
             }
         }
-        return random.nextBoolean() ? summary.setCreatedTimestamp(time()) : summary;
+        return random.nextBoolean() ? summary.setCreatedTimestamp(randomTimestamp()) : summary;
     }
 
-    private Histogram.Builder classic() {
-        Histogram.Builder histogram = Histogram.newBuilder().setSampleSum(number());
+    private Histogram.Builder randomClassicHistogram() {
+        Histogram.Builder histogram = Histogram.newBuilder().setSampleSum(randomValue());
         long count = 0;
         for (double bound : new double[] {-1, 0, 0.1, 1, 2.5, 1e6, Double.POSITIVE_INFINITY}) {
             count += random.nextInt(5);
             if (random.nextBoolean()) {
                 Bucket.Builder bucket =
                         Bucket.newBuilder().setCumulativeCount(count).setUpperBound(bound);
-                histogram.addBucket(random.nextBoolean() ? bucket : bucket.setExemplar(exemplar()));
+                histogram.addBucket(random.nextBoolean() ? bucket : bucket.setExemplar(randomExemplar()));
             }
         }
         histogram.setSampleCount(count);
-        return random.nextBoolean() ? histogram.setCreatedTimestamp(time()) : histogram;
+        return random.nextBoolean() ? histogram.setCreatedTimestamp(randomTimestamp()) : histogram;
     }
 
-    private Histogram.Builder nativeOne() {
+    private Histogram.Builder randomNativeHistogram() {
         int first = random.nextInt(9);
         int second = random.nextInt(9);
         Histogram.Builder histogram = Histogram.newBuilder()
-                .setSampleSum(number())
+                .setSampleSum(randomValue())
                 .setSchema(random.nextInt(13) - 4)
                 .setZeroThreshold(0.001)
                 .addPositiveSpan(BucketSpan.newBuilder().setOffset(-3).setLength(1))
                 .addPositiveSpan(BucketSpan.newBuilder().setOffset(4).setLength(1))
-                .addExemplars(exemplar());
+                .addExemplars(randomExemplar());
         if (random.nextBoolean()) {
             return histogram
                     .setSampleCountFloat(first + second + 0.5)
@@ -132,21 +132,21 @@ final class RandomFamilies {
                 .addPositiveDelta(second - first);
     }
 
-    private Exemplar.Builder exemplar() {
+    private Exemplar.Builder randomExemplar() {
         Exemplar.Builder exemplar = Exemplar.newBuilder().setValue(random.nextInt(9));
         if (random.nextBoolean()) {
             exemplar.addLabel(label("trace_id", VALUES.get(random.nextInt(VALUES.size()))));
         }
-        return random.nextBoolean() ? exemplar.setTimestamp(time()) : exemplar;
+        return random.nextBoolean() ? exemplar.setTimestamp(randomTimestamp()) : exemplar;
     }
 
-    private Timestamp.Builder time() {
+    private Timestamp.Builder randomTimestamp() {
         return Timestamp.newBuilder()
                 .setSeconds(1_600_000_000L + random.nextInt(1000))
                 .setNanos(random.nextInt(1000) * 1_000_000);
     }
 
-    private double number() {
+    private double randomValue() {
         return NUMBERS[random.nextInt(NUMBERS.length)];
     }
 

@@ -34,54 +34,54 @@ class RoundTripTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void protobufLosesNothing(int seed) throws IOException {
+    void protobufRoundTripIsLossless(int seed) throws IOException {
         List<MetricFamily> pushed = new RandomFamilies(seed).next();
-        TestGateway first = gateway(TestGateway.DELIMITED, body(pushed));
+        TestGateway first = gatewayWithPush(TestGateway.DELIMITED, encodeFamilies(pushed));
 
         byte[] scraped = first.scrape(TestGateway.DELIMITED + UTF8);
 
-        assertThat(families(scraped).stream().filter(family -> !family.getName().startsWith("push_")))
+        assertThat(parseFamilies(scraped).stream().filter(family -> !family.getName().startsWith("push_")))
                 .containsExactlyInAnyOrderElementsOf(
-                        pushed.stream().map(family -> labelled(family, "a")).toList());
-        assertThat(gateway(TestGateway.DELIMITED, scraped).scrape(TestGateway.DELIMITED + UTF8))
+                        pushed.stream().map(family -> withGroupingLabels(family, "a")).toList());
+        assertThat(gatewayWithPush(TestGateway.DELIMITED, scraped).scrape(TestGateway.DELIMITED + UTF8))
                 .isEqualTo(scraped);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void textSaysTheSameWhenItIsPushedAgain(int seed) throws IOException {
-        TestGateway first = gateway(TestGateway.DELIMITED, body(new RandomFamilies(seed).next()));
+    void textScrapeIsUnchangedByRoundTrip(int seed) throws IOException {
+        TestGateway first = gatewayWithPush(TestGateway.DELIMITED, encodeFamilies(new RandomFamilies(seed).next()));
         byte[] scraped = first.scrape(TestGateway.TEXT + UTF8);
 
-        TestGateway second = gateway(TestGateway.TEXT, scraped);
+        TestGateway second = gatewayWithPush(TestGateway.TEXT, scraped);
 
-        byte[] again = second.scrape(TestGateway.TEXT + UTF8);
-        assertThat(again).isEqualTo(scraped);
-        assertThat(gateway(TestGateway.TEXT, again).scrape(TestGateway.DELIMITED + UTF8))
+        byte[] rescraped = second.scrape(TestGateway.TEXT + UTF8);
+        assertThat(rescraped).isEqualTo(scraped);
+        assertThat(gatewayWithPush(TestGateway.TEXT, rescraped).scrape(TestGateway.DELIMITED + UTF8))
                 .isEqualTo(second.scrape(TestGateway.DELIMITED + UTF8));
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void openMetricsSaysTheSameWhenItIsPushedAgain(int seed) throws IOException {
-        TestGateway first = gateway(TestGateway.DELIMITED, body(new RandomFamilies(seed).next()));
-        Scrape scrape = first.answer(TestGateway.OPENMETRICS + UTF8);
+    void openMetricsScrapeIsUnchangedByRoundTrip(int seed) throws IOException {
+        TestGateway first = gatewayWithPush(TestGateway.DELIMITED, encodeFamilies(new RandomFamilies(seed).next()));
+        Scrape scrape = first.newScrape(TestGateway.OPENMETRICS + UTF8);
         byte[] scraped = TestGateway.scrape(scrape);
 
         // The scrape falls back to text if OpenMetrics cannot represent the data.
-        TestGateway second = gateway(scrape.format().contentType(), scraped);
+        TestGateway second = gatewayWithPush(scrape.format().contentType(), scraped);
 
         assertThat(second.scrape(TestGateway.OPENMETRICS + UTF8)).isEqualTo(scraped);
         assertThat(second.scrape(TestGateway.TEXT + UTF8))
-                .satisfies(text -> assertThat(samples(text))
-                        .containsExactlyInAnyOrderElementsOf(samples(first.scrape(TestGateway.TEXT + UTF8))));
+                .satisfies(text -> assertThat(sampleLines(text))
+                        .containsExactlyInAnyOrderElementsOf(sampleLines(first.scrape(TestGateway.TEXT + UTF8))));
     }
 
     /**
      * Returns a pushed family as a scrape must expose it: with job and instance labels, and with sorted labels and
      * series.
      */
-    static MetricFamily labelled(MetricFamily family, String job) {
+    static MetricFamily withGroupingLabels(MetricFamily family, String job) {
         MetricFamily.Builder labelled = family.toBuilder().clearMetric();
         List<Metric> metrics = new ArrayList<>();
         for (Metric metric : family.getMetricList()) {
@@ -92,11 +92,11 @@ class RoundTripTest {
             metrics.add(metric.toBuilder().clearLabel().addAllLabel(labels).build());
         }
         metrics.sort(Comparator.comparingInt(Metric::getLabelCount)
-                .thenComparing(RoundTripTest::values, RoundTripTest::compare));
+                .thenComparing(RoundTripTest::labelValues, RoundTripTest::compareLabelValues));
         return labelled.addAllMetric(metrics).build();
     }
 
-    static List<MetricFamily> families(byte[] body) throws IOException {
+    static List<MetricFamily> parseFamilies(byte[] body) throws IOException {
         List<MetricFamily> families = new ArrayList<>();
         InputStream in = new ByteArrayInputStream(body);
         while (in.available() > 0) {
@@ -105,7 +105,7 @@ class RoundTripTest {
         return families;
     }
 
-    static byte[] body(List<MetricFamily> families) throws IOException {
+    static byte[] encodeFamilies(List<MetricFamily> families) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (MetricFamily family : families) {
             family.writeDelimitedTo(body);
@@ -113,22 +113,22 @@ class RoundTripTest {
         return body.toByteArray();
     }
 
-    private static TestGateway gateway(String contentType, byte[] body) throws IOException {
+    private static TestGateway gatewayWithPush(String contentType, byte[] body) throws IOException {
         return new TestGateway().push(TestPushes.key("a"), contentType, body);
     }
 
-    private static List<String> samples(byte[] text) {
+    private static List<String> sampleLines(byte[] text) {
         return new String(text, StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
     }
 
-    private static List<String> values(Metric metric) {
+    private static List<String> labelValues(Metric metric) {
         return metric.getLabelList().stream().map(LabelPair::getValue).toList();
     }
 
-    private static int compare(List<String> a, List<String> b) {
+    private static int compareLabelValues(List<String> a, List<String> b) {
         for (int i = 0; i < a.size(); i++) {
             int order = CodePointOrder.compare(a.get(i), b.get(i));
             if (order != 0) {

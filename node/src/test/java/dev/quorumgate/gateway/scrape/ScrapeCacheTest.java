@@ -37,34 +37,34 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Method: cached responses are compared with uncached responses.
  */
 class ScrapeCacheTest {
-    private static final long PLENTY = 1L << 30;
+    private static final long LARGE_BUDGET = 1L << 30;
     private static final ExpositionFormat TEXT = ExpositionFormat.negotiate(TestGateway.TEXT);
     private static final List<ExpositionFormat> FORMATS = List.of(
             TEXT,
             ExpositionFormat.negotiate(TestGateway.OPENMETRICS),
             ExpositionFormat.negotiate(TestGateway.DELIMITED));
-    private static final ScrapeCache.Form GZIPPED_TEXT = new ScrapeCache.Form(TEXT.encoding(), Compression.GZIP);
+    private static final ScrapeCache.Variant GZIPPED_TEXT = new ScrapeCache.Variant(TEXT.encoding(), Compression.GZIP);
 
-    private ScrapeCache cache = new ScrapeCache(PLENTY);
+    private ScrapeCache cache = new ScrapeCache(LARGE_BUDGET);
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {0, 1, 2, 3})
-    void concurrentScrapesOfSeveralViewsAreRightWithAnyBudget(int seed) throws Exception {
+    void concurrentScrapesOfSeveralViewsAreCorrectWithAnyBudget(int seed) throws Exception {
         Random random = new Random(seed);
         long budget = 20_000L << (2 * seed);
         cache = new ScrapeCache(budget);
-        StateView view = groups(150, 20);
+        StateView view = viewWithGroups(150, 20);
         List<Callable<Long>> scrapes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            StateView seen = random.nextInt(3) == 0
-                    ? with(view, push(random.nextInt(200), 1 + random.nextInt(40), random.nextInt()))
+            StateView scrapedView = random.nextInt(3) == 0
+                    ? applyCommand(view, push(random.nextInt(200), 1 + random.nextInt(40), random.nextInt()))
                     : view;
-            view = seen;
+            view = scrapedView;
             ExpositionFormat format = FORMATS.get(random.nextInt(FORMATS.size()));
             Compression compression = List.of(Compression.values()).get(random.nextInt(3));
             scrapes.add(() -> {
-                assertThat(scrape(seen, format, compression)).isEqualTo(uncached(seen, format));
-                return cache.bytes();
+                assertThat(scrape(scrapedView, format, compression)).isEqualTo(scrapeUncached(scrapedView, format));
+                return cache.heapBytes();
             });
         }
         ExecutorService scrapers = Executors.newFixedThreadPool(4);
@@ -75,138 +75,138 @@ class ScrapeCacheTest {
         } finally {
             scrapers.shutdown();
         }
-        cache.giveWay();
-        assertThat(cache.bytes()).isZero();
+        cache.clearAndSuspend();
+        assertThat(cache.heapBytes()).isZero();
     }
 
     @ParameterizedTest
     @EnumSource
-    void givesWayInTheMiddleOfABlock(Compression compression) throws IOException {
-        StateView view = groups(3, 3000);
+    void clearingCacheMidBlockDoesNotCorruptResponse(Compression compression) throws IOException {
+        StateView view = viewWithGroups(3, 3000);
         scrape(view, TEXT, compression);
         ByteArrayOutputStream client = new ByteArrayOutputStream() {
             private int writes;
 
             @Override
             public synchronized void write(byte[] bytes, int from, int length) {
-                assertThat(length).isLessThanOrEqualTo(ScrapeOutput.PART_BYTES);
+                assertThat(length).isLessThanOrEqualTo(ScrapeOutput.CHUNK_BYTES);
                 super.write(bytes, from, length);
                 if (++writes == 5) {
-                    cache.giveWay();
+                    cache.clearAndSuspend();
                 }
             }
         };
 
         new Scrape(view, List.of(), TEXT, cache).write(compression, client);
 
-        assertThat(plain(client.toByteArray(), compression)).isEqualTo(uncached(view, TEXT));
-        assertThat(cache.bytes()).isZero();
+        assertThat(decompress(client.toByteArray(), compression)).isEqualTo(scrapeUncached(view, TEXT));
+        assertThat(cache.heapBytes()).isZero();
     }
 
     @Test
-    void growsAgainOnlyByTheRoomThatItIsGiven() throws IOException {
-        StateView view = groups(3, 3000);
-        cache.giveWay();
+    void respectsGrowthLimitAfterBeingCleared() throws IOException {
+        StateView view = viewWithGroups(3, 3000);
+        cache.clearAndSuspend();
         cache.limitGrowth(100_000);
 
         scrape(view, TEXT, Compression.IDENTITY);
 
-        assertThat(cache.bytes()).isBetween(50_000L, 100_000L);
+        assertThat(cache.heapBytes()).isBetween(50_000L, 100_000L);
     }
 
     @Test
-    void rendersOnlyTheBlockOfAGroupWithNewValues() throws IOException {
-        StateView before = groups(1000, 1);
-        List<EncodedChunk> values = pieces(before, "m");
-        List<EncodedChunk> failures = pieces(before, "push_failure_time_seconds");
+    void rerendersOnlyBlockOfChangedGroup() throws IOException {
+        StateView before = viewWithGroups(1000, 1);
+        List<EncodedChunk> values = scrapeFirstChunks(before, "m");
+        List<EncodedChunk> failures = scrapeFirstChunks(before, "push_failure_time_seconds");
 
-        StateView after = with(before, push(7, 1, -1));
+        StateView after = applyCommand(before, push(7, 1, -1));
 
-        assertThat(pieces(after, "m"))
+        assertThat(scrapeFirstChunks(after, "m"))
                 .filteredOn(each -> !values.contains(each))
                 .hasSize(1);
-        assertThat(pieces(after, "push_failure_time_seconds")).isEqualTo(failures);
+        assertThat(scrapeFirstChunks(after, "push_failure_time_seconds")).isEqualTo(failures);
     }
 
     /** Covers small and large groups, because a group with many families uses a different internal representation. */
     @ParameterizedTest(name = "{0} other families")
     @ValueSource(ints = {0, 100})
-    void scrapesOfTwoViewsEachShowTheirOwnValues(int others) throws IOException {
-        PushedFamily[] families = IntStream.range(0, others)
-                .mapToObj(i -> TestPushes.described("other" + i, "", TestPushes.metric(0)))
+    void alternatingScrapesOfTwoViewsReturnCorrectValues(int otherFamilies) throws IOException {
+        PushedFamily[] families = IntStream.range(0, otherFamilies)
+                .mapToObj(i -> TestPushes.gaugeWithHelp("other" + i, "", TestPushes.metric(0)))
                 .toArray(PushedFamily[]::new);
-        StateView before = with(with(StateView.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
-        StateView after = with(before, push(0, 1, 2));
+        StateView before = applyCommand(applyCommand(StateView.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
+        StateView after = applyCommand(before, push(0, 1, 2));
 
         for (StateView view : List.of(before, after, before, after)) {
-            assertThat(scrape(view, TEXT, Compression.GZIP)).isEqualTo(uncached(view, TEXT));
+            assertThat(scrape(view, TEXT, Compression.GZIP)).isEqualTo(scrapeUncached(view, TEXT));
         }
     }
 
     @Test
-    void plainTextLeavesRoomForCompressedText() throws IOException {
+    void uncompressedTextLeavesCapacityForCompressedText() throws IOException {
         cache = new ScrapeCache(400_000);
-        StateView view = groups(1000, 10);
+        StateView view = viewWithGroups(1000, 10);
 
         scrape(view, TEXT, Compression.IDENTITY);
 
-        assertThat(cache.bytes()).isGreaterThan(150_000);
-        assertThat(pieces(view, "m")).isEqualTo(pieces(view, "m"));
+        assertThat(cache.heapBytes()).isGreaterThan(150_000);
+        assertThat(scrapeFirstChunks(view, "m")).isEqualTo(scrapeFirstChunks(view, "m"));
     }
 
     @Test
-    void dropsTheBlocksOfDeletedGroups() throws IOException {
-        StateView view = groups(200, 1);
+    void evictsBlocksOfDeletedGroups() throws IOException {
+        StateView view = viewWithGroups(200, 1);
         scrape(view, TEXT, Compression.GZIP);
 
-        scrape(with(view, new Command.Wipe()), TEXT, Compression.GZIP);
+        scrape(applyCommand(view, new Command.Wipe()), TEXT, Compression.GZIP);
 
-        assertThat(cache.bytes()).isZero();
+        assertThat(cache.heapBytes()).isZero();
     }
 
     @Test
-    void dropsAFormThatNobodyAsksForAnyMore() throws IOException {
-        StateView view = groups(200, 1);
+    void evictsUnusedEncoding() throws IOException {
+        StateView view = viewWithGroups(200, 1);
         scrape(view, TEXT, Compression.GZIP);
-        long usual = cache.bytes();
+        long gzipOnlyBytes = cache.heapBytes();
         scrape(view, TEXT, Compression.IDENTITY);
-        assertThat(cache.bytes()).isGreaterThan(usual);
+        assertThat(cache.heapBytes()).isGreaterThan(gzipOnlyBytes);
 
         for (int i = 0; i <= ScrapeCache.UNUSED_SCRAPES_MAX; i++) {
             scrape(view, TEXT, Compression.GZIP);
         }
 
-        assertThat(cache.bytes()).isEqualTo(usual);
+        assertThat(cache.heapBytes()).isEqualTo(gzipOnlyBytes);
     }
 
     /**
      * Scrapes the state view, and returns the first cached gzip chunk of each block in the family. The chunks compare
      * by identity, so equal chunks were reused.
      */
-    private List<EncodedChunk> pieces(StateView view, String name) throws IOException {
+    private List<EncodedChunk> scrapeFirstChunks(StateView view, String name) throws IOException {
         scrape(view, TEXT, Compression.GZIP);
         FamilyIndexEntry family = Objects.requireNonNull(view.byName().get(name));
-        List<EncodedChunk> pieces = new ArrayList<>();
+        List<EncodedChunk> chunks = new ArrayList<>();
         new ScrapeBlocks(view, cache)
                 .allMatch(
                         family,
                         family.type(),
                         block ->
-                                pieces.add(Objects.requireNonNull(block.cached().piece(GZIPPED_TEXT, 0))));
-        return pieces;
+                                chunks.add(Objects.requireNonNull(block.cacheEntry().findChunk(GZIPPED_TEXT, 0))));
+        return chunks;
     }
 
     private byte[] scrape(StateView view, ExpositionFormat format, Compression compression) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new Scrape(view, List.of(), format, cache).write(compression, out);
-        return plain(out.toByteArray(), compression);
+        return decompress(out.toByteArray(), compression);
     }
 
-    private static byte[] uncached(StateView view, ExpositionFormat format) throws IOException {
+    private static byte[] scrapeUncached(StateView view, ExpositionFormat format) throws IOException {
         return TestGateway.scrape(new Scrape(view, List.of(), format, new ScrapeCache(0)));
     }
 
-    private static byte[] plain(byte[] response, Compression compression) throws IOException {
+    private static byte[] decompress(byte[] response, Compression compression) throws IOException {
         InputStream bytes = new ByteArrayInputStream(response);
         try (InputStream in = switch (compression) {
             case IDENTITY -> bytes;
@@ -217,20 +217,20 @@ class ScrapeCacheTest {
         }
     }
 
-    private static StateView groups(int count, int series) {
+    private static StateView viewWithGroups(int count, int series) {
         List<Command> pushes =
                 IntStream.range(0, count).mapToObj(i -> push(i, series, i)).toList();
         return TestReplica.viewWith(pushes);
     }
 
-    private static StateView with(StateView view, Command command) {
-        return CommandExecutor.tried(view, command).next();
+    private static StateView applyCommand(StateView view, Command command) {
+        return CommandExecutor.dryRun(view, command).next();
     }
 
     private static Command push(int job, int series, int value) {
         PushedMetric[] metrics = IntStream.range(0, series)
                 .mapToObj(i -> TestPushes.metric(value, "series", Integer.toString(10_000 + i)))
                 .toArray(PushedMetric[]::new);
-        return TestPushes.post(TestPushes.key("j" + job), TestPushes.described("m", "", metrics));
+        return TestPushes.post(TestPushes.key("j" + job), TestPushes.gaugeWithHelp("m", "", metrics));
     }
 }

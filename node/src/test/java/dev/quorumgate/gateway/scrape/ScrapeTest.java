@@ -24,9 +24,9 @@ import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,10 +52,10 @@ class ScrapeTest {
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited");
 
     private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
-    private StateView groups = StateView.EMPTY;
+    private StateView view = StateView.EMPTY;
 
     @Test
-    void writesEveryTypeInTheOrderOfNames() throws IOException {
+    void writesAllMetricTypesSortedByName() throws IOException {
         push(
                 TestPushes.key("a"),
                 family(
@@ -95,7 +95,7 @@ class ScrapeTest {
                                                 .setCumulativeCount(1)
                                                 .setUpperBound(0.1))))));
 
-        assertThat(text(List.of())).isEqualTo("""
+        assertThat(scrapeText(List.of())).isEqualTo("""
                         # TYPE c counter
                         c{instance="",job="a",x="a\\\\b\\"c\\nd"} 1e+06
                         # TYPE h histogram
@@ -119,7 +119,7 @@ class ScrapeTest {
     }
 
     @Test
-    void prefersFloatCountsOfHistogramsAndShowsGaugeHistogramsAsHistograms() throws IOException {
+    void writesGaugeHistogramAsHistogramWithFloatCounts() throws IOException {
         push(
                 TestPushes.key("a"),
                 family(
@@ -133,7 +133,7 @@ class ScrapeTest {
                                                 .setCumulativeCountFloat(2.5)
                                                 .setUpperBound(Double.POSITIVE_INFINITY))))));
 
-        assertThat(text(List.of())).startsWith("""
+        assertThat(scrapeText(List.of())).startsWith("""
                         # TYPE g histogram
                         g_bucket{instance="",job="a",le="+Inf"} 2.5
                         g_sum{instance="",job="a"} 0
@@ -142,23 +142,23 @@ class ScrapeTest {
     }
 
     @Test
-    void anEmptyScrapeIsAValidCompressedStream() throws IOException {
+    void emptyScrapeIsValidCompressedStream() throws IOException {
         for (ExpositionFormat format : List.of(TEXT, PROTOBUF)) {
             Scrape empty = new Scrape(StateView.EMPTY, List.of(), format, cache);
 
-            assertThat(written(empty, Compression.ZSTD)).startsWith(0x28, 0xB5, 0x2F, 0xFD);
-            assertThat(unzstd(written(empty, Compression.ZSTD))).isEmpty();
-            assertThat(gunzipped(written(empty, Compression.GZIP))).isEmpty();
+            assertThat(render(empty, Compression.ZSTD)).startsWith(0x28, 0xB5, 0x2F, 0xFD);
+            assertThat(unzstd(render(empty, Compression.ZSTD))).isEmpty();
+            assertThat(gunzip(render(empty, Compression.GZIP))).isEmpty();
         }
     }
 
     @Test
-    void mergesTheNodesOwnFamiliesByName() throws IOException {
-        push(TestPushes.key("a"), gauge("b", 1), gauge("d", 2), described("e", "pushed", 3));
+    void mergesNodeAndPushedFamiliesByName() throws IOException {
+        push(TestPushes.key("a"), gauge("b", 1), gauge("d", 2), gaugeWithHelp("e", "pushed", 3));
 
-        String text = text(List.of(own("a", "1"), own("d", "2"), own("e", "3"), own("z", "4")));
+        String text = scrapeText(List.of(nodeFamily("a", "1"), nodeFamily("d", "2"), nodeFamily("e", "3"), nodeFamily("z", "4")));
 
-        assertThat(linesWithout("push_", text))
+        assertThat(linesWithoutPrefix("push_", text))
                 .containsExactly(
                         "# HELP a own",
                         "# TYPE a gauge",
@@ -179,7 +179,7 @@ class ScrapeTest {
     }
 
     @Test
-    void omitsAnOwnFamilyThatConflictsWithAPushedOne() throws IOException {
+    void omitsNodeFamilyThatConflictsWithPushedFamily() throws IOException {
         push(
                 TestPushes.key("a"),
                 family(
@@ -187,29 +187,29 @@ class ScrapeTest {
                         MetricType.COUNTER,
                         metric(Metric.newBuilder()
                                 .setCounter(Counter.newBuilder().setValue(2)))));
-        Scrape scrape = new Scrape(groups, List.of(own("d", "1"), own("f", "1")), TEXT, cache);
+        Scrape scrape = new Scrape(view, List.of(nodeFamily("d", "1"), nodeFamily("f", "1")), TEXT, cache);
 
-        String text = utf8(written(scrape, Compression.IDENTITY));
+        String text = decodeUtf8(render(scrape, Compression.IDENTITY));
 
-        assertThat(linesWithout("push_", text))
+        assertThat(linesWithoutPrefix("push_", text))
                 .containsExactly(
                         "# TYPE d counter",
                         "d{instance=\"\",job=\"a\"} 2",
                         "# HELP f own",
                         "# TYPE f gauge",
                         "f{own=\"1\"} 7");
-        assertThat(scrape.hiddenFamilies()).isEqualTo(1);
+        assertThat(scrape.hiddenFamilyCount()).isEqualTo(1);
     }
 
     @Test
     void escapesHelpTexts() throws IOException {
-        push(TestPushes.key("a"), described("a", "back\\slash \"quoted\"\nnext", 1));
+        push(TestPushes.key("a"), gaugeWithHelp("a", "back\\slash \"quoted\"\nnext", 1));
 
-        assertThat(text(List.of())).startsWith("# HELP a back\\\\slash \"quoted\"\\nnext\n");
+        assertThat(scrapeText(List.of())).startsWith("# HELP a back\\\\slash \"quoted\"\\nnext\n");
     }
 
     @Test
-    void omitsWithheldFamilies() throws IOException {
+    void omitsConflictingFamiliesOfUncheckedPushes() throws IOException {
         push(TestPushes.key("a"), gauge("m", 1));
         pushUnchecked(TestPushes.key("a", "instance", ""), gauge("m", 2), gauge("n", 3));
         pushUnchecked(
@@ -220,7 +220,7 @@ class ScrapeTest {
                         metric(Metric.newBuilder()
                                 .setCounter(Counter.newBuilder().setValue(4)))));
 
-        assertThat(linesWithout("push_", text(List.of())))
+        assertThat(linesWithoutPrefix("push_", scrapeText(List.of())))
                 .containsExactly(
                         "# TYPE m gauge",
                         "m{instance=\"\",job=\"a\"} 1",
@@ -234,7 +234,7 @@ class ScrapeTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void saysTheSameInEveryFormAfterEveryWrite(int seed) throws IOException {
+    void allFormatsAndCompressionsAgreeAfterWrites(int seed) throws IOException {
         Random random = new Random(seed);
         for (int round = 0; round < 5; round++) {
             for (int i = random.nextInt(400); i > 0; i--) {
@@ -243,65 +243,65 @@ class ScrapeTest {
                         gauge("common", random.nextInt()),
                         gauge("family" + random.nextInt(30), random.nextInt()));
             }
-            List<MetricFamily> own = List.of(own("family15", "x"), own("zzz", "y"));
-            StateView renderedAnew = Views.restored(groups);
+            List<MetricFamily> nodeFamilies = List.of(nodeFamily("family15", "x"), nodeFamily("zzz", "y"));
+            StateView restoredView = TestStateViews.rebuild(view);
 
-            byte[] plain = written(new Scrape(groups, own, TEXT, cache), Compression.IDENTITY);
+            byte[] plain = render(new Scrape(view, nodeFamilies, TEXT, cache), Compression.IDENTITY);
 
-            assertThat(gunzipped(written(new Scrape(groups, own, TEXT, cache), Compression.GZIP)))
+            assertThat(gunzip(render(new Scrape(view, nodeFamilies, TEXT, cache), Compression.GZIP)))
                     .isEqualTo(plain);
-            assertThat(written(new Scrape(renderedAnew, own, TEXT, new ScrapeCache(0)), Compression.IDENTITY))
+            assertThat(render(new Scrape(restoredView, nodeFamilies, TEXT, new ScrapeCache(0)), Compression.IDENTITY))
                     .isEqualTo(plain);
             for (ExpositionFormat format : List.of(TEXT, OPENMETRICS, PROTOBUF)) {
-                assertThat(unzstd(written(new Scrape(groups, own, format, cache), Compression.ZSTD)))
-                        .isEqualTo(written(new Scrape(groups, own, format, cache), Compression.IDENTITY));
+                assertThat(unzstd(render(new Scrape(view, nodeFamilies, format, cache), Compression.ZSTD)))
+                        .isEqualTo(render(new Scrape(view, nodeFamilies, format, cache), Compression.IDENTITY));
             }
             // Gauge samples are identical in OpenMetrics and text.
-            assertThat(linesWithout(
-                            "#", utf8(written(new Scrape(groups, own, OPENMETRICS, cache), Compression.IDENTITY))))
-                    .isEqualTo(linesWithout("#", utf8(plain)));
-            assertThat(gunzipped(written(new Scrape(groups, own, PROTOBUF, cache), Compression.GZIP)))
-                    .isEqualTo(written(new Scrape(groups, own, PROTOBUF, cache), Compression.IDENTITY));
-            assertThat(samplesIn(written(new Scrape(groups, own, PROTOBUF, cache), Compression.IDENTITY)))
-                    .isEqualTo(linesWithout("#", utf8(plain)).size());
+            assertThat(linesWithoutPrefix(
+                            "#", decodeUtf8(render(new Scrape(view, nodeFamilies, OPENMETRICS, cache), Compression.IDENTITY))))
+                    .isEqualTo(linesWithoutPrefix("#", decodeUtf8(plain)));
+            assertThat(gunzip(render(new Scrape(view, nodeFamilies, PROTOBUF, cache), Compression.GZIP)))
+                    .isEqualTo(render(new Scrape(view, nodeFamilies, PROTOBUF, cache), Compression.IDENTITY));
+            assertThat(countSamples(render(new Scrape(view, nodeFamilies, PROTOBUF, cache), Compression.IDENTITY)))
+                    .isEqualTo(linesWithoutPrefix("#", decodeUtf8(plain)).size());
         }
     }
 
     @Test
-    void keptGzipPiecesStayValidWhenTheLeafBeforeThemChanges() throws IOException {
+    void cachedGzipChunksStayValidWhenPrecedingBlockChanges() throws IOException {
         int count = 200;
         IntStream.range(0, count).forEach(i -> push(TestPushes.key("job" + i), gauge("m", 7)));
         for (int i = 0; i < count; i++) {
             push(TestPushes.key("job" + i), gauge("m", i * i));
 
-            assertThat(gunzipped(written(new Scrape(groups, List.of(), TEXT, cache), Compression.GZIP)))
-                    .isEqualTo(written(new Scrape(groups, List.of(), TEXT, cache), Compression.IDENTITY));
+            assertThat(gunzip(render(new Scrape(view, List.of(), TEXT, cache), Compression.GZIP)))
+                    .isEqualTo(render(new Scrape(view, List.of(), TEXT, cache), Compression.IDENTITY));
         }
     }
 
     @Test
-    void gzipFromPiecesIsNearlyAsSmallAsOneStream() throws IOException {
+    void chunkedGzipIsNearlyAsSmallAsSingleStream() throws IOException {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
             push(TestPushes.key("batch", "instance", "host-" + i), gauge("batch_records_read", random.nextInt()));
         }
         ByteArrayOutputStream oneStream = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(oneStream)) {
-            new Scrape(groups, List.of(), TEXT, cache).write(Compression.IDENTITY, out);
+            new Scrape(view, List.of(), TEXT, cache).write(Compression.IDENTITY, out);
         }
 
-        assertThat(written(new Scrape(groups, List.of(), TEXT, cache), Compression.GZIP).length
+        assertThat(render(new Scrape(view, List.of(), TEXT, cache), Compression.GZIP).length
                         / (double) oneStream.size())
                 .isLessThan(1.08);
     }
 
     @Test
-    void writesProtobufThatTheClientModelReads() throws IOException {
-        push(TestPushes.key("a"), described("m", "help", 5), gauge("n", 1));
-        push(TestPushes.key("b"), described("m", "help", 6));
+    void protobufOutputParsesWithClientModel() throws IOException {
+        push(TestPushes.key("a"), gaugeWithHelp("m", "help", 5), gauge("n", 1));
+        push(TestPushes.key("b"), gaugeWithHelp("m", "help", 6));
 
         List<dev.quorumgate.proto.client.MetricFamily> families =
-                families(written(new Scrape(groups, List.of(own("m", "1")), PROTOBUF, cache), Compression.IDENTITY));
+                parseFamilies(render(new Scrape(view, List.of(nodeFamily("m", "1")), PROTOBUF, cache), Compression.IDENTITY));
 
         dev.quorumgate.proto.client.MetricFamily m = families.get(0);
         assertThat(m.getName()).isEqualTo("m");
@@ -318,26 +318,26 @@ class ScrapeTest {
     }
 
     private void pushUnchecked(GroupingKey key, PushedFamily... families) {
-        apply(TestPushes.command(key, Command.Scope.NAMED_FAMILIES, PushRules.UNCHECKED, "test", families));
+        apply(TestPushes.command(key, Command.Scope.NAMED_FAMILIES, PushPolicy.UNCHECKED, "test", families));
     }
 
     private void apply(Command command) {
-        groups = CommandExecutor.apply(
-                        groups, new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)))
+        view = CommandExecutor.apply(
+                        view, new Batch(view.position().appliedIndex() + 1, 1_000_000_000, List.of(command)))
                 .next();
     }
 
-    private String text(List<MetricFamily> own) throws IOException {
-        return utf8(written(new Scrape(groups, own, TEXT, cache), Compression.IDENTITY));
+    private String scrapeText(List<MetricFamily> nodeFamilies) throws IOException {
+        return decodeUtf8(render(new Scrape(view, nodeFamilies, TEXT, cache), Compression.IDENTITY));
     }
 
-    private static byte[] written(Scrape scrape, Compression compression) throws IOException {
+    private static byte[] render(Scrape scrape, Compression compression) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         scrape.write(compression, out);
         return out.toByteArray();
     }
 
-    private static byte[] gunzipped(byte[] bytes) throws IOException {
+    private static byte[] gunzip(byte[] bytes) throws IOException {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             return in.readAllBytes();
         }
@@ -349,7 +349,7 @@ class ScrapeTest {
         }
     }
 
-    private static List<dev.quorumgate.proto.client.MetricFamily> families(byte[] bytes) throws IOException {
+    private static List<dev.quorumgate.proto.client.MetricFamily> parseFamilies(byte[] bytes) throws IOException {
         List<dev.quorumgate.proto.client.MetricFamily> families = new ArrayList<>();
         InputStream in = new ByteArrayInputStream(bytes);
         while (true) {
@@ -362,13 +362,13 @@ class ScrapeTest {
         }
     }
 
-    private static int samplesIn(byte[] protobuf) throws IOException {
-        return families(protobuf).stream()
+    private static int countSamples(byte[] protobuf) throws IOException {
+        return parseFamilies(protobuf).stream()
                 .mapToInt(dev.quorumgate.proto.client.MetricFamily::getMetricCount)
                 .sum();
     }
 
-    private static List<String> linesWithout(String prefix, String text) {
+    private static List<String> linesWithoutPrefix(String prefix, String text) {
         return text.lines()
                 .filter(line -> !line.startsWith(prefix)
                         && !line.startsWith("# HELP " + prefix)
@@ -376,7 +376,7 @@ class ScrapeTest {
                 .toList();
     }
 
-    private static String utf8(byte[] bytes) {
+    private static String decodeUtf8(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
@@ -387,8 +387,8 @@ class ScrapeTest {
                 metric(Metric.newBuilder().setGauge(Gauge.newBuilder().setValue(value))));
     }
 
-    private static PushedFamily described(String name, String help, int value) {
-        return TestPushes.described(
+    private static PushedFamily gaugeWithHelp(String name, String help, int value) {
+        return TestPushes.gaugeWithHelp(
                 name,
                 help,
                 metric(Metric.newBuilder().setGauge(Gauge.newBuilder().setValue(value))));
@@ -403,7 +403,7 @@ class ScrapeTest {
         return new PushedMetric(labels, value.build().toByteArray(), Optional.empty(), true);
     }
 
-    private static MetricFamily own(String name, String label) {
+    private static MetricFamily nodeFamily(String name, String label) {
         byte[] value = Metric.newBuilder()
                 .setGauge(Gauge.newBuilder().setValue(7))
                 .build()

@@ -26,13 +26,13 @@ final class TestGateway {
     static final String TEXT = "text/plain;version=0.0.4";
 
     private final ScrapeCache cache = new ScrapeCache(Long.MAX_VALUE);
-    private StateView groups = StateView.EMPTY;
+    private StateView view = StateView.EMPTY;
 
     /** Replaces the group as a PUT does, allowing UTF-8 names. Fails the test if the push is rejected. */
     TestGateway push(GroupingKey key, String contentType, byte[] body) throws IOException {
         try {
-            PushBody read = PushBody.of(body);
-            List<PushedFamily> families = read.parse(contentType, NameRules.UTF8);
+            PushBody pushBody = PushBody.of(body);
+            List<PushedFamily> families = pushBody.parse(contentType, NameRules.UTF8);
             apply(TestPushes.put(key, families.toArray(PushedFamily[]::new)));
             return this;
         } catch (MalformedPushException e) {
@@ -47,19 +47,19 @@ final class TestGateway {
 
     /** Returns the uncompressed scrape body for the given {@code Accept} header. */
     byte[] scrape(String accept) throws IOException {
-        return scrape(answer(accept));
+        return scrape(newScrape(accept));
     }
 
-    String text(String accept) throws IOException {
-        return text(answer(accept));
+    String scrapeText(String accept) throws IOException {
+        return scrapeText(newScrape(accept));
     }
 
     /** Creates a scrape of the pushed metrics, merged with the given node metrics. */
-    Scrape answer(String accept, MetricFamily... own) {
-        return new Scrape(groups, List.of(own), ExpositionFormat.negotiate(accept), cache);
+    Scrape newScrape(String accept, MetricFamily... nodeFamilies) {
+        return new Scrape(view, List.of(nodeFamilies), ExpositionFormat.negotiate(accept), cache);
     }
 
-    static String text(Scrape scrape) throws IOException {
+    static String scrapeText(Scrape scrape) throws IOException {
         return new String(scrape(scrape), StandardCharsets.UTF_8);
     }
 
@@ -70,11 +70,11 @@ final class TestGateway {
     }
 
     private void apply(Command command) {
-        var step = CommandExecutor.apply(
-                groups, new Batch(groups.position().appliedIndex() + 1, 1_000_000_000, List.of(command)));
-        if (!(step.outcomes().get(0) instanceof Outcome.Accepted)) {
-            throw new AssertionError(step.outcomes().get(0).toString());
+        var transition = CommandExecutor.apply(
+                view, new Batch(view.position().appliedIndex() + 1, 1_000_000_000, List.of(command)));
+        if (!(transition.outcomes().get(0) instanceof Outcome.Accepted)) {
+            throw new AssertionError(transition.outcomes().get(0).toString());
         }
-        groups = step.next();
+        view = transition.next();
     }
 }

@@ -20,22 +20,22 @@ class LastBackupTest {
     private static final BackupSource SOURCE = (out, allowStale) -> 7;
 
     @Test
-    void survivesARestart(@TempDir Path storage) throws Exception {
+    void backupTimeSurvivesRestart(@TempDir Path storage) throws Exception {
         LastBackup backup = new LastBackup(storage, CLOCK);
         assertThat(backup.time()).isEmpty();
 
-        assertThat(save(backup)).isEqualTo(7);
+        assertThat(writeBackup(backup)).isEqualTo(7);
 
         assertThat(backup.time()).contains(NOW);
         assertThat(new LastBackup(storage, Clock.systemUTC()).time()).contains(NOW);
     }
 
     @Test
-    void ignoresABackupWhoseLastPartWasNotSent(@TempDir Path storage) throws IOException {
+    void ignoresBackupWhoseFinalFlushFails(@TempDir Path storage) throws IOException {
         LastBackup backup = new LastBackup(storage, CLOCK);
         OutputStream broken = new OutputStream() {
             @Override
-            public void write(int one) {}
+            public void write(int value) {}
 
             @Override
             public void flush() throws IOException {
@@ -43,32 +43,32 @@ class LastBackupTest {
             }
         };
 
-        assertThatIOException().isThrownBy(() -> backup.recording(SOURCE).writeTo(broken, false));
+        assertThatIOException().isThrownBy(() -> backup.withTimeRecording(SOURCE).writeTo(broken, false));
 
         assertThat(backup.time()).isEmpty();
     }
 
     @Test
-    void replacesADamagedFile(@TempDir Path storage) throws Exception {
+    void replacesCorruptFile(@TempDir Path storage) throws Exception {
         Files.writeString(storage.resolve("last-backup"), "2026-11-");
         LastBackup backup = new LastBackup(storage, CLOCK);
         assertThat(backup.time()).isEmpty();
 
-        save(backup);
+        writeBackup(backup);
 
         assertThat(new LastBackup(storage, CLOCK).time()).contains(NOW);
     }
 
     @Test
-    void aBackupSucceedsAlthoughItsTimeCannotBeWritten(@TempDir Path storage) throws Exception {
+    void backupSucceedsIfTimestampCannotBeWritten(@TempDir Path storage) throws Exception {
         LastBackup backup = new LastBackup(storage.resolve("missing"), CLOCK);
 
-        assertThat(save(backup)).isEqualTo(7);
+        assertThat(writeBackup(backup)).isEqualTo(7);
 
         assertThat(backup.time()).contains(NOW);
     }
 
-    private static long save(LastBackup backup) throws Exception {
-        return backup.recording(SOURCE).writeTo(OutputStream.nullOutputStream(), false);
+    private static long writeBackup(LastBackup backup) throws Exception {
+        return backup.withTimeRecording(SOURCE).writeTo(OutputStream.nullOutputStream(), false);
     }
 }

@@ -32,7 +32,7 @@ class MetricSnapshotConverterTest {
         Counter.builder().name("scrapes_total").register(registry).inc();
         Info.builder().name("build").labelNames("version").register(registry).addLabelValues("7");
 
-        assertThat(shown(registry.scrape(), Optional.empty()))
+        assertThat(formatMetrics(registry.scrape(), Optional.empty()))
                 .containsExactlyInAnyOrder(
                         "COUNTER pushes_total \"Pushes.\" {} 3.0",
                         "COUNTER scrapes_total {} 1.0",
@@ -40,14 +40,14 @@ class MetricSnapshotConverterTest {
     }
 
     @Test
-    void addsTheInstanceLabelToEachMetric() throws IOException {
+    void addsInstanceLabelToEachMetric() throws IOException {
         Gauge gauge = Gauge.builder().name("g").labelNames("a", "z").register(registry);
         gauge.labelValues("1", "2").set(5);
 
-        assertThat(shown(registry.scrape(), Optional.of(new Label("instance", "n1"))))
+        assertThat(formatMetrics(registry.scrape(), Optional.of(new Label("instance", "n1"))))
                 .containsExactly("GAUGE g {a=\"1\",instance=\"n1\",z=\"2\"} 5.0");
-        assertThat(shown(List.of(
-                        new MetricSnapshotConverter(Optional.of(new Label("instance", "n1"))).gauge("s", "Stale.", 1))))
+        assertThat(formatMetrics(List.of(
+                        new MetricSnapshotConverter(Optional.of(new Label("instance", "n1"))).buildGaugeFamily("s", "Stale.", 1))))
                 .containsExactly("GAUGE s \"Stale.\" {instance=\"n1\"} 1.0");
     }
 
@@ -62,16 +62,16 @@ class MetricSnapshotConverterTest {
         histogram.observe(1.5);
         histogram.observe(9);
 
-        assertThat(shown(registry.scrape(), Optional.empty()))
+        assertThat(formatMetrics(registry.scrape(), Optional.empty()))
                 .containsExactly("HISTOGRAM h {} count=3 sum=11.0 1.0:1 2.0:2 Infinity:3");
     }
 
     @Test
-    void writesTheQuantilesOfSummaries() throws IOException {
+    void writesSummaryQuantiles() throws IOException {
         Summary summary = Summary.builder().name("s").quantile(0.5).register(registry);
         summary.observe(4);
 
-        assertThat(shown(registry.scrape(), Optional.empty())).containsExactly("SUMMARY s {} count=1 sum=4.0 0.5=4.0");
+        assertThat(formatMetrics(registry.scrape(), Optional.empty())).containsExactly("SUMMARY s {} count=1 sum=4.0 0.5=4.0");
     }
 
     @Test
@@ -83,39 +83,39 @@ class MetricSnapshotConverterTest {
                         .build())
                 .build();
 
-        assertThat(shown(MetricSnapshots.of(unknown), Optional.empty())).containsExactly("UNTYPED u {} 2.0");
+        assertThat(formatMetrics(MetricSnapshots.of(unknown), Optional.empty())).containsExactly("UNTYPED u {} 2.0");
     }
 
     @Test
     void omitsFamiliesWithoutMetrics() throws IOException {
         Gauge.builder().name("g").labelNames("a").register(registry);
 
-        assertThat(shown(registry.scrape(), Optional.empty())).isEmpty();
+        assertThat(formatMetrics(registry.scrape(), Optional.empty())).isEmpty();
     }
 
-    private static List<String> shown(MetricSnapshots snapshots, Optional<Label> instance) throws IOException {
-        return shown(new MetricSnapshotConverter(instance).of(snapshots));
+    private static List<String> formatMetrics(MetricSnapshots snapshots, Optional<Label> instance) throws IOException {
+        return formatMetrics(new MetricSnapshotConverter(instance).convert(snapshots));
     }
 
-    private static List<String> shown(List<MetricFamily> families) throws IOException {
+    private static List<String> formatMetrics(List<MetricFamily> families) throws IOException {
         List<String> lines = new ArrayList<>();
         for (MetricFamily family : families) {
             String head = family.type() + " " + family.name()
                     + family.metadata().help().map(help -> " \"" + help + "\"").orElse("");
-            for (Metric metric : metrics(family)) {
-                lines.add(head + " " + labels(metric) + " " + value(metric));
+            for (Metric metric : decodeMetrics(family)) {
+                lines.add(head + " " + formatLabels(metric) + " " + formatValue(metric));
             }
         }
         return lines;
     }
 
     /** Decodes the family's metrics, which are stored as a repeated protobuf field in wire format. */
-    private static List<Metric> metrics(MetricFamily family) throws IOException {
+    private static List<Metric> decodeMetrics(MetricFamily family) throws IOException {
         return dev.quorumgate.proto.client.MetricFamily.parseFrom(CodedInputStream.newInstance(family.metrics()))
                 .getMetricList();
     }
 
-    private static String labels(Metric metric) {
+    private static String formatLabels(Metric metric) {
         List<Label> labels = new ArrayList<>();
         for (LabelPair pair : metric.getLabelList()) {
             labels.add(new Label(pair.getName(), pair.getValue()));
@@ -123,7 +123,7 @@ class MetricSnapshotConverterTest {
         return Label.format(labels);
     }
 
-    private static String value(Metric metric) {
+    private static String formatValue(Metric metric) {
         if (metric.hasHistogram()) {
             StringBuilder text =
                     new StringBuilder("count=" + metric.getHistogram().getSampleCount() + " sum="

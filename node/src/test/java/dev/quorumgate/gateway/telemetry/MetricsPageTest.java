@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.reports.MemberReports;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
@@ -48,14 +48,14 @@ class MetricsPageTest {
     private static final Pattern NAME = Pattern.compile("(?:quorumgate|pushgateway)_\\w+");
 
     @Test
-    void listsEachMetric(@TempDir Path storage) throws IOException {
+    void documentsEveryMetric(@TempDir Path storage) throws IOException {
         String page = Files.readString(PAGE);
-        int begin = page.indexOf(HEADER);
-        StringBuilder generated = new StringBuilder(page.substring(0, begin)).append(HEADER);
-        for (MetricFamily family : families(storage)) {
-            generated.append(row(family));
+        int tableStart = page.indexOf(HEADER);
+        StringBuilder generated = new StringBuilder(page.substring(0, tableStart)).append(HEADER);
+        for (MetricFamily family : collectFamilies(storage)) {
+            generated.append(formatRow(family));
         }
-        generated.append(page, page.indexOf("\n\n", begin) + 1, page.length());
+        generated.append(page, page.indexOf("\n\n", tableStart) + 1, page.length());
         Files.writeString(GENERATED, generated);
 
         assertThat(page).as("copy node/target/metrics.md to docs/").isEqualTo(generated.toString());
@@ -63,69 +63,69 @@ class MetricsPageTest {
 
     /** Guards against gaps in the generated table, which would silently omit a metric that has no data. */
     @Test
-    void eachMetricInTheCodeHasDataHere(@TempDir Path storage) throws IOException {
-        List<String> shown = families(storage).stream().map(MetricFamily::name).toList();
-        List<String> named = new ArrayList<>();
+    void fixtureExposesEveryMetricInSourceCode(@TempDir Path storage) throws IOException {
+        List<String> exposedNames = collectFamilies(storage).stream().map(MetricFamily::name).toList();
+        List<String> declaredNames = new ArrayList<>();
         try (Stream<Path> sources = Files.list(SOURCES)) {
             for (Path source : sources.toList()) {
-                NAME.matcher(Files.readString(source)).results().forEach(name -> named.add(name.group()));
+                NAME.matcher(Files.readString(source)).results().forEach(name -> declaredNames.add(name.group()));
             }
         }
 
-        assertThat(named).isNotEmpty().allMatch(name -> shown.stream().anyMatch(each -> each.startsWith(name)));
+        assertThat(declaredNames).isNotEmpty().allMatch(name -> exposedNames.stream().anyMatch(each -> each.startsWith(name)));
     }
 
-    private static String row(MetricFamily family) throws IOException {
+    private static String formatRow(MetricFamily family) throws IOException {
         String labels = dev.quorumgate.proto.client.MetricFamily.parseFrom(family.metrics()).getMetricList().stream()
                 .flatMap(metric -> metric.getLabelList().stream())
                 .map(label -> "`" + label.getName() + "`")
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return "| `" + family.name() + "` | " + family.type().word() + " | " + labels + " | "
+        return "| `" + family.name() + "` | " + family.type().lowerCaseName() + " | " + labels + " | "
                 + family.metadata().help().orElseThrow() + " |\n";
     }
 
-    private static List<MetricFamily> families(Path storage) throws IOException {
-        try (JobScene scene = new JobScene(TestServer.with())) {
-            TestServer server = scene.ago("9H").rules("rules: [{match: '{}', expected_every: 1h, max_groups: 9}]");
+    private static List<MetricFamily> collectFamilies(Path storage) throws IOException {
+        try (JobFixture scene = new JobFixture(TestServer.builder())) {
+            TestServer server = scene.backdate("9H").applyRules("rules: [{match: '{}', expected_every: 1h, max_groups: 9}]");
             assertThat(server.get("/ping/job/late").status()).isEqualTo(200);
-            assertThat(scene.ago("1M").get("/ping/job/broken/1").status()).isEqualTo(200);
+            assertThat(scene.backdate("1M").get("/ping/job/broken/1").status()).isEqualTo(200);
             NodeMetrics metrics = server.metrics;
-            showState(server);
-            showMachine(metrics, storage);
-            showCluster(metrics);
-            metrics.countRequest(200, "push", "put");
+            registerStateMetrics(server);
+            registerHostMetrics(metrics, storage);
+            registerClusterMetrics(metrics);
+            metrics.recordRequest(200, "push", "put");
             metrics.observePush("put", 1, 1);
-            return Stream.concat(metrics.collect().stream(), Stream.of(metrics.staleMark(false), metrics.webInfo("/")))
+            return Stream.concat(metrics.collect().stream(), Stream.of(metrics.buildStalenessGauge(false), metrics.buildWebInfoGauge("/")))
                     .filter(family -> NAME.matcher(family.name()).matches())
                     .sorted(Comparator.comparing(MetricFamily::name))
                     .toList();
         }
     }
 
-    private static void showState(TestServer server) {
-        server.metrics.showStore(server.log::latest);
-        server.metrics.showLimits(server.log::latest, new StoreLimits(9, 99));
-        server.metrics.showRules(server.log::latest, () -> TableQuota.UNLIMITED);
-        server.metrics.showSenders(server.log::latest, () -> 1);
+    private static void registerStateMetrics(TestServer server) {
+        server.metrics.registerStoreMetrics(server.log::latestView);
+        server.metrics.registerLimitMetrics(server.log::latestView, new StoreLimits(9, 99));
+        server.metrics.registerRuleMetrics(server.log::latestView, () -> TableQuota.UNLIMITED);
+        server.metrics.registerSenderMetrics(server.log::latestView, () -> 1);
         HeapUsage heap = new HeapUsage(new HeapBudgets(64 << 20), 1 << 20);
-        heap.addState(server.log::latest);
-        server.metrics.showHeap(heap, () -> 0);
+        heap.registerState(server.log::latestView);
+        server.metrics.registerHeapMetrics(heap, () -> 0);
     }
 
-    private static void showMachine(NodeMetrics metrics, Path storage) {
-        metrics.showAlarms(
+    private static void registerHostMetrics(NodeMetrics metrics, Path storage) {
+        metrics.registerAlarmMetrics(
                 () -> List.of(new Alarm(Alarm.Kind.NOSPACE, TestServer.NODE, Instant.EPOCH, "full")),
                 () -> Optional.of(new NodeReport.Disk(1, 9, 2)));
-        metrics.showCertificates(() -> Map.of("nodes", Instant.EPOCH));
-        metrics.showLastBackup(new LastBackup(storage, Clock.systemUTC()));
-        metrics.showDroppedLogLines(() -> 0);
-        metrics.showScheduledBackups(Optional::empty);
+        metrics.registerCertificateExpiry(() -> Map.of("nodes", Instant.EPOCH));
+        metrics.registerLastBackupTime(new LastBackup(storage, Clock.systemUTC()));
+        metrics.registerDroppedLogLines(() -> 0);
+        metrics.registerBackupStatus(Optional::empty);
     }
 
     /** Registers the metrics of both a leader and a leaderless node. */
-    private static void showCluster(NodeMetrics metrics) {
+    private static void registerClusterMetrics(NodeMetrics metrics) {
         ReplicationStatistics statistics = new ReplicationStatistics(
                 1,
                 List.of(Follower.newBuilder().setPeerId("n2").build()),
@@ -137,15 +137,15 @@ class MetricsPageTest {
                 Duration.ZERO,
                 OptionalLong.of(1),
                 0);
-        metrics.showReplication(
-                () -> status(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
+        metrics.registerReplicationMetrics(
+                () -> raftStatus(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
         MemberReports reports = new MemberReports(() -> 0);
-        reports.failed(NodeId.of("n2"), 0);
-        metrics.showContacts(
-                NodeId.of(TestServer.NODE), () -> status(RaftStatus.Role.FOLLOWER, Optional.empty()), reports);
+        reports.recordFailedRequest(NodeId.of("n2"), 0);
+        metrics.registerLeaderlessMetrics(
+                NodeId.of(TestServer.NODE), () -> raftStatus(RaftStatus.Role.FOLLOWER, Optional.empty()), reports);
     }
 
-    private static Optional<RaftStatus> status(RaftStatus.Role role, Optional<String> leader) {
-        return Optional.of(new RaftStatus(role, leader, 1, 7, 7, 7, TestServer.ADDRESSES));
+    private static Optional<RaftStatus> raftStatus(RaftStatus.Role role, Optional<String> leader) {
+        return Optional.of(new RaftStatus(role, leader, 1, 7, 7, 7, TestServer.RAFT_CONFIGURATION));
     }
 }

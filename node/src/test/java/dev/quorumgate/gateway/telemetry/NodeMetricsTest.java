@@ -34,32 +34,32 @@ class NodeMetricsTest {
     private final NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
 
     @Test
-    void theLeaderReportsHowManyVotersMayStillFail() throws IOException {
-        assertThat(toleranceOf(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 10)))
+    void leaderReportsFailureTolerance() throws IOException {
+        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 10)))
                 .contains(1.0);
-        assertThat(toleranceOf(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 11)))
+        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 11)))
                 .contains(0.0);
-        assertThat(toleranceOf(3, RaftStatus.Role.LEADER, follower("n2", 11), follower("n3", 11)))
+        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 11), follower("n3", 11)))
                 .contains(-1.0);
-        assertThat(toleranceOf(1, RaftStatus.Role.LEADER)).contains(0.0);
+        assertThat(reportedTolerance(1, RaftStatus.Role.LEADER)).contains(0.0);
     }
 
     @Test
-    void aSilentNonVoterDoesNotCountAsALostVoter() throws IOException {
-        assertThat(toleranceOf(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 1), follower("n4", 99)))
+    void unreachableNonVoterDoesNotReduceFailureTolerance() throws IOException {
+        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 1), follower("n4", 99)))
                 .contains(1.0);
     }
 
     @Test
-    void onlyTheLeaderReportsIt() throws IOException {
-        assertThat(toleranceOf(3, RaftStatus.Role.FOLLOWER)).isEmpty();
+    void followerDoesNotReportFailureTolerance() throws IOException {
+        assertThat(reportedTolerance(3, RaftStatus.Role.FOLLOWER)).isEmpty();
     }
 
     @Test
     void reportsWhenEachCertificateExpires() throws IOException {
-        metrics.showCertificates(() -> Map.of("nodes", Instant.ofEpochSecond(1_900_000_000)));
+        metrics.registerCertificateExpiry(() -> Map.of("nodes", Instant.ofEpochSecond(1_900_000_000)));
 
-        Metric metric = only("quorumgate_certificate_expiry_timestamp_seconds").orElseThrow();
+        Metric metric = firstSeries("quorumgate_certificate_expiry_timestamp_seconds").orElseThrow();
 
         assertThat(metric.getLabelList()).singleElement().satisfies(label -> {
             assertThat(label.getName()).isEqualTo("use");
@@ -69,80 +69,80 @@ class NodeMetricsTest {
     }
 
     @Test
-    void countsAPushOnceThatALoadBalancerRepeats() throws IOException {
+    void countsRetriedRefusedPushOnce() throws IOException {
         for (int attempt = 0; attempt < 3; attempt++) {
-            metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "first");
+            metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "first");
         }
-        assertThat(values(REFUSED)).containsEntry("unavailable", 1.0).containsEntry("no_space", 0.0);
+        assertThat(valuesByLabel(REFUSED)).containsEntry("unavailable", 1.0).containsEntry("no_space", 0.0);
 
-        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/b", "first");
-        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "second");
-        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
-        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
-        assertThat(values(REFUSED)).containsEntry("unavailable", 5.0);
+        metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/b", "first");
+        metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "second");
+        metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
+        metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "");
+        assertThat(valuesByLabel(REFUSED)).containsEntry("unavailable", 5.0);
     }
 
     @Test
-    void forgetsTheKeysOfOldRefusals() throws IOException {
-        for (int i = 0; i <= RefusalMetrics.REMEMBERED_MAX; i++) {
-            metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key " + i);
+    void evictsDeduplicationKeysOfOldRefusals() throws IOException {
+        for (int i = 0; i <= RefusalMetrics.TRACKED_PUSHES_MAX; i++) {
+            metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key " + i);
         }
-        metrics.countRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key 0");
+        metrics.recordRefusedPush(RefusalReason.UNAVAILABLE, "/metrics/job/a", "key 0");
 
-        assertThat(values(REFUSED)).containsEntry("unavailable", RefusalMetrics.REMEMBERED_MAX + 2.0);
+        assertThat(valuesByLabel(REFUSED)).containsEntry("unavailable", RefusalMetrics.TRACKED_PUSHES_MAX + 2.0);
     }
 
     @Test
-    void aPushThatIsTooLargeByItselfDoesNotMeanThatALimitIsReached() throws IOException {
+    void oversizedPushDoesNotCountAsLimitReached() throws IOException {
         for (RefusalReason reason : RefusalReason.values()) {
-            metrics.countRefusedPush(reason, "/metrics/job/a", "");
+            metrics.recordRefusedPush(reason, "/metrics/job/a", "");
         }
 
-        assertThat(values(REFUSED)).containsEntry("limit", 5.0);
-        assertThat(values("quorumgate_limit_refusals_total")).containsExactly(Map.entry("", 2.0));
+        assertThat(valuesByLabel(REFUSED)).containsEntry("limit", 5.0);
+        assertThat(valuesByLabel("quorumgate_limit_refusals_total")).containsExactly(Map.entry("", 2.0));
     }
 
     @Test
-    void reportsOnlyTheLimitsThatAreSet() throws IOException {
-        metrics.showLimits(() -> StateView.EMPTY, new StoreLimits(7, StoreLimits.NONE));
+    void reportsOnlyConfiguredLimits() throws IOException {
+        metrics.registerLimitMetrics(() -> StateView.EMPTY, new StoreLimits(7, StoreLimits.NONE));
 
-        assertThat(values("quorumgate_limit_max")).containsExactly(Map.entry("--limit.groups", 7.0));
-        assertThat(values("quorumgate_limit_used")).containsExactly(Map.entry("--limit.groups", 0.0));
-        assertThat(values("quorumgate_rule_limit_usage_ratio")).isEmpty();
+        assertThat(valuesByLabel("quorumgate_limit_max")).containsExactly(Map.entry("--limit.groups", 7.0));
+        assertThat(valuesByLabel("quorumgate_limit_used")).containsExactly(Map.entry("--limit.groups", 0.0));
+        assertThat(valuesByLabel("quorumgate_rule_limit_usage_ratio")).isEmpty();
     }
 
     @Test
-    void aNodeWithoutALeaderReportsWhichMembersAnswerIt() throws IOException {
+    void leaderlessNodeReportsReachableMembers() throws IOException {
         List<Member> members = members();
         AtomicReference<Optional<String>> leader = new AtomicReference<>(Optional.empty());
         ClusterConfiguration configuration = new ClusterConfiguration(1, members.subList(0, 3), members.subList(3, 4));
         TestReports reports = new TestReports();
-        metrics.showContacts(
+        metrics.registerLeaderlessMetrics(
                 TestReports.SELF,
                 () -> Optional.of(new RaftStatus(RaftStatus.Role.FOLLOWER, leader.get(), 1, 7, 7, -1, configuration)),
-                reports.table);
+                reports.memberReports);
         String silence = "quorumgate_raft_leaderless_silence_seconds";
         String reachable = "quorumgate_raft_leaderless_reachable_voters";
 
         for (int second = 0; second < 20; second++) {
-            reports.answer(SampleReport.of("n2"), SampleReport.of("n4"));
-            reports.fail("n3");
-            reports.advance(Duration.ofSeconds(1));
+            reports.recordResponses(SampleReport.of("n2"), SampleReport.of("n4"));
+            reports.recordFailure("n3");
+            reports.advanceClock(Duration.ofSeconds(1));
         }
-        assertThat(values(silence)).isEqualTo(Map.of("n2", 0.0, "n3", 20.0, "n4", 0.0));
-        assertThat(values(reachable)).containsExactly(Map.entry("", 2.0));
+        assertThat(valuesByLabel(silence)).isEqualTo(Map.of("n2", 0.0, "n3", 20.0, "n4", 0.0));
+        assertThat(valuesByLabel(reachable)).containsExactly(Map.entry("", 2.0));
 
         leader.set(Optional.of("n2"));
-        assertThat(values(silence)).isEmpty();
-        assertThat(values(reachable)).isEmpty();
+        assertThat(valuesByLabel(silence)).isEmpty();
+        assertThat(valuesByLabel(reachable)).isEmpty();
 
-        reports.answer(SampleReport.of("n2"), SampleReport.of("n3"), SampleReport.of("n4"));
-        reports.advance(Duration.ofSeconds(2));
+        reports.recordResponses(SampleReport.of("n2"), SampleReport.of("n3"), SampleReport.of("n4"));
+        reports.advanceClock(Duration.ofSeconds(2));
         leader.set(Optional.empty());
-        reports.answer(SampleReport.of("n2").role(RaftStatus.Role.NONE));
-        reports.fail("n3");
-        assertThat(values(silence)).as("the next outage").isEqualTo(Map.of("n2", 2.0, "n3", 2.0, "n4", 0.0));
-        assertThat(values(reachable)).containsExactly(Map.entry("", 1.0));
+        reports.recordResponses(SampleReport.of("n2").role(RaftStatus.Role.NONE));
+        reports.recordFailure("n3");
+        assertThat(valuesByLabel(silence)).as("the next outage").isEqualTo(Map.of("n2", 2.0, "n3", 2.0, "n4", 0.0));
+        assertThat(valuesByLabel(reachable)).containsExactly(Map.entry("", 1.0));
     }
 
     private static List<Member> members() {
@@ -152,8 +152,8 @@ class NodeMetricsTest {
     }
 
     /** Returns the values of a counter or gauge, keyed by each series' concatenated label values. */
-    private Map<String, Double> values(String name) throws IOException {
-        return series(metrics, name).stream()
+    private Map<String, Double> valuesByLabel(String name) throws IOException {
+        return collectSeries(metrics, name).stream()
                 .collect(Collectors.toMap(
                         metric -> metric.getLabelList().stream()
                                 .map(label -> label.getValue())
@@ -163,7 +163,7 @@ class NodeMetricsTest {
                                 : metric.getCounter().getValue())));
     }
 
-    private static Optional<Double> toleranceOf(int voters, RaftStatus.Role role, Follower... followers)
+    private static Optional<Double> reportedTolerance(int voters, RaftStatus.Role role, Follower... followers)
             throws IOException {
         List<Member> members = members();
         ClusterConfiguration configuration =
@@ -181,26 +181,26 @@ class NodeMetricsTest {
                 OptionalLong.empty(),
                 0);
         NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
-        metrics.showReplication(() -> Optional.of(status), () -> Optional.of(statistics));
-        return only(metrics, TOLERANCE).map(metric -> metric.getGauge().getValue());
+        metrics.registerReplicationMetrics(() -> Optional.of(status), () -> Optional.of(statistics));
+        return firstSeries(metrics, TOLERANCE).map(metric -> metric.getGauge().getValue());
     }
 
-    private static Follower follower(String name, int silentSeconds) {
+    private static Follower follower(String name, int secondsSinceContact) {
         return Follower.newBuilder()
                 .setPeerId(name)
-                .setSilenceMillis(TimeUnit.SECONDS.toMillis(silentSeconds))
+                .setSilenceMillis(TimeUnit.SECONDS.toMillis(secondsSinceContact))
                 .build();
     }
 
-    private Optional<Metric> only(String family) throws IOException {
-        return only(metrics, family);
+    private Optional<Metric> firstSeries(String family) throws IOException {
+        return firstSeries(metrics, family);
     }
 
-    private static Optional<Metric> only(NodeMetrics metrics, String name) throws IOException {
-        return series(metrics, name).stream().findFirst();
+    private static Optional<Metric> firstSeries(NodeMetrics metrics, String name) throws IOException {
+        return collectSeries(metrics, name).stream().findFirst();
     }
 
-    private static List<Metric> series(NodeMetrics metrics, String name) throws IOException {
+    private static List<Metric> collectSeries(NodeMetrics metrics, String name) throws IOException {
         for (MetricFamily family : metrics.collect()) {
             if (family.name().equals(name)) {
                 return dev.quorumgate.proto.client.MetricFamily.parseFrom(

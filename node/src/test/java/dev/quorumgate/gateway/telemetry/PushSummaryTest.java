@@ -12,42 +12,42 @@ class PushSummaryTest {
     private final PushSummary summary = new PushSummary("push_seconds", "Help.", 1000, () -> nanos);
 
     @Test
-    void hasExactTotalsAndCloseQuantiles() {
+    void reportsExactCountAndSumAndApproximateQuantiles() {
         for (int millis = 1; millis <= 1000; millis++) {
             summary.observe("put", millis);
         }
 
-        assertThat(put().getCount()).isEqualTo(1000);
-        assertThat(put().getSum()).isEqualTo(500.5);
-        assertThat(put().getQuantiles())
+        assertThat(collectPutSummary().getCount()).isEqualTo(1000);
+        assertThat(collectPutSummary().getSum()).isEqualTo(500.5);
+        assertThat(collectPutSummary().getQuantiles())
                 .hasSize(3)
                 .allSatisfy(each -> assertThat(each.getValue()).isCloseTo(each.getQuantile(), withinPercentage(1)));
     }
 
     @Test
-    void quantilesForgetPushesAfterTenMinutesAndTotalsDoNot() {
+    void quantilesExpireAfterTenMinutesButCountRemains() {
         summary.observe("put", 100);
         nanos += Duration.ofMinutes(9).toNanos();
         summary.observe("put", 200);
-        assertThat(put().getQuantiles().get(0).getValue()).isEqualTo(0.1);
+        assertThat(collectPutSummary().getQuantiles().get(0).getValue()).isEqualTo(0.1);
 
         nanos += Duration.ofMinutes(1).toNanos();
-        assertThat(put().getQuantiles().get(0).getValue()).isEqualTo(0.2);
+        assertThat(collectPutSummary().getQuantiles().get(0).getValue()).isEqualTo(0.2);
 
         nanos += Duration.ofDays(30).toNanos();
-        assertThat(put().getQuantiles().get(0).getValue()).isNaN();
-        assertThat(put().getCount()).isEqualTo(2);
+        assertThat(collectPutSummary().getQuantiles().get(0).getValue()).isNaN();
+        assertThat(collectPutSummary().getCount()).isEqualTo(2);
     }
 
     @Test
-    void takesAnySizeThatAClientAnnounces() {
+    void acceptsExtremeValues() {
         summary.observe("put", Long.MAX_VALUE);
         summary.observe("put", Long.MIN_VALUE);
 
-        assertThat(put().getCount()).isEqualTo(2);
+        assertThat(collectPutSummary().getCount()).isEqualTo(2);
     }
 
-    private SummaryDataPointSnapshot put() {
+    private SummaryDataPointSnapshot collectPutSummary() {
         return summary.collect().getDataPoints().get(0);
     }
 }

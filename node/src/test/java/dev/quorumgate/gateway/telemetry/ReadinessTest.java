@@ -9,50 +9,50 @@ class ReadinessTest {
     private final Readiness readiness = new Readiness();
 
     @Test
-    void aShutdownCannotBeRevoked() {
+    void shutdownCannotBeRevoked() {
         Readiness stopping = new Readiness();
         assertThat(stopping.stopState()).isEqualTo(StopState.STAYING);
 
-        stopping.stopping("this node is stopping");
+        stopping.markStopping("this node is stopping");
         stopping.stopPermission().revoke();
 
         assertThat(stopping.stopState()).isEqualTo(StopState.PERMITTED);
     }
 
     @Test
-    void isHealthyAndNotReadyAtFirst() {
-        assertThat(readiness.unreadyBecause()).contains("this node is starting");
-        assertThat(readiness.unhealthyBecause()).isEmpty();
+    void isInitiallyHealthyButNotReady() {
+        assertThat(readiness.notReadyReason()).contains("this node is starting");
+        assertThat(readiness.unhealthyReason()).isEmpty();
     }
 
     @Test
-    void becomesReadyAgainWhenTheReasonIsGone() {
-        readiness.unready("waiting for n2");
-        assertThat(readiness.unreadyBecause()).contains("waiting for n2");
+    void becomesReadyAfterBeingUnready() {
+        readiness.markNotReady("waiting for n2");
+        assertThat(readiness.notReadyReason()).contains("waiting for n2");
 
-        readiness.ready();
-        assertThat(readiness.unreadyBecause()).isEmpty();
+        readiness.markReady();
+        assertThat(readiness.notReadyReason()).isEmpty();
     }
 
     @Test
-    void staysUnreadyOnceItStops() {
-        readiness.stopping("this node is stopping");
+    void staysUnreadyDuringShutdown() {
+        readiness.markStopping("this node is stopping");
 
-        readiness.unready("not ready yet");
-        readiness.ready();
+        readiness.markNotReady("not ready yet");
+        readiness.markReady();
 
-        assertThat(readiness.unreadyBecause()).contains("this node is stopping");
-        assertThat(readiness.unhealthyBecause()).isEmpty();
+        assertThat(readiness.notReadyReason()).contains("this node is stopping");
+        assertThat(readiness.unhealthyReason()).isEmpty();
     }
 
     @Test
-    void staysUnreadyOnceItIsUnhealthy() {
-        readiness.unhealthy("the disk is gone");
+    void staysUnreadyOnceUnhealthy() {
+        readiness.markUnhealthy("the disk is gone");
 
-        readiness.ready();
-        readiness.stopping("this node is stopping");
+        readiness.markReady();
+        readiness.markStopping("this node is stopping");
 
-        assertThat(readiness.unreadyBecause()).contains("the disk is gone");
-        assertThat(readiness.unhealthyBecause()).contains("the disk is gone");
+        assertThat(readiness.notReadyReason()).contains("the disk is gone");
+        assertThat(readiness.unhealthyReason()).contains("the disk is gone");
     }
 }

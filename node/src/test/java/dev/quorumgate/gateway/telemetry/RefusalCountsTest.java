@@ -8,33 +8,33 @@ import org.junit.jupiter.api.Test;
 class RefusalCountsTest {
     private static final int JOBS_MAX = 1000;
 
-    private final RefusalCounts tally = new RefusalCounts();
+    private final RefusalCounts counts = new RefusalCounts();
 
     @Test
-    void listsTheMostRefusedSourcesFirstWithTheirLastReason() {
-        tally.count("b", "first");
-        tally.count("b", "second");
-        tally.count("c", "x");
-        tally.count("a", "x".repeat(1000));
+    void listsJobsByRefusalCountWithLastReason() {
+        counts.record("b", "first");
+        counts.record("b", "second");
+        counts.record("c", "x");
+        counts.record("a", "x".repeat(1000));
 
-        assertThat(tally.top(2))
+        assertThat(counts.topJobs(2))
                 .containsExactly(
                         new RefusalCounts.Entry("b", 2, "second"), new RefusalCounts.Entry("a", 1, "x".repeat(200)));
-        assertThat(tally.top(10)).extracting(RefusalCounts.Entry::job).containsExactly("b", "a", "c");
+        assertThat(counts.topJobs(10)).extracting(RefusalCounts.Entry::job).containsExactly("b", "a", "c");
     }
 
     @Test
-    void keepsTheSourcesWithTheMostRefusals() {
+    void evictsJobWithFewestRefusalsWhenFull() {
         for (int i = 0; i < JOBS_MAX; i++) {
-            tally.count("often" + i, "x");
-            tally.count("often" + i, "x");
+            counts.record("often" + i, "x");
+            counts.record("often" + i, "x");
         }
-        tally.count("often0", "x");
+        counts.record("often0", "x");
 
-        tally.count("new", "x");
-        tally.count("newer", "x");
+        counts.record("new", "x");
+        counts.record("newer", "x");
 
-        assertThat(tally.top(JOBS_MAX + 10))
+        assertThat(counts.topJobs(JOBS_MAX + 10))
                 .hasSize(JOBS_MAX)
                 .extracting(RefusalCounts.Entry::job)
                 .contains("often0", "newer")

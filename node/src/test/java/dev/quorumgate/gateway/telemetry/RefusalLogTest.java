@@ -15,35 +15,35 @@ class RefusalLogTest {
     private final RefusalLog log = new RefusalLog();
 
     @Test
-    void oneJobDoesNotDisplaceTheOthers() {
-        refuse("rare", 0, 400);
-        IntStream.range(0, 1000).forEach(i -> refuse("flood", i, 400));
+    void floodFromOneJobDoesNotEvictOtherJobs() {
+        recordRefusal("rare", 0, 400);
+        IntStream.range(0, 1000).forEach(i -> recordRefusal("flood", i, 400));
 
         assertThat(log.entries()).hasSize(21).extracting(RefusedPush::job).contains("rare");
     }
 
     @Test
-    void anOutageDoesNotDisplaceMistakes() {
-        refuse("rare", 0, 400);
-        IntStream.range(0, 1000).forEach(i -> refuse("job" + i, 0, 503));
+    void serverErrorsDoNotEvictClientErrors() {
+        recordRefusal("rare", 0, 400);
+        IntStream.range(0, 1000).forEach(i -> recordRefusal("job" + i, 0, 503));
 
         assertThat(log.entries()).hasSize(200).extracting(RefusedPush::job).contains("rare", "job999");
     }
 
     @Test
-    void keepsNoLongTexts() {
-        refuse("x".repeat(100_000), 0, 400);
+    void truncatesLongStrings() {
+        recordRefusal("x".repeat(100_000), 0, 400);
 
-        assertThat(log.entries().get(0).toMessage().getSerializedSize()).isLessThan(1500);
+        assertThat(log.entries().get(0).toProto().getSerializedSize()).isLessThan(1500);
     }
 
-    private void refuse(String job, int instance, int status) {
+    private void recordRefusal(String job, int instance, int status) {
         log.add(new RefusedPush(
                 Instant.EPOCH,
                 "n1",
                 "host:1",
                 "PUT " + job,
-                RefusedPush.keyOf(Map.of("job", job, "instance", "i" + instance)),
+                RefusedPush.toGroupingKey(Map.of("job", job, "instance", "i" + instance)),
                 status,
                 job,
                 1));

@@ -48,27 +48,27 @@ class CorsTest {
     private static Path directory;
 
     /** A server without authentication that allows only the origin {@link #SHOP}. */
-    private static TestServer open;
+    private static TestServer unsecured;
 
     /** A server with basic auth that allows all origins, and lists {@link #SHOP} explicitly. */
-    private static TestServer closed;
+    private static TestServer secured;
 
     @BeforeAll
     static void start() throws IOException {
-        open = TestServer.with().corsOrigin(SHOP).adminApi().lifecycle().start();
-        closed = allowingAll("users.yml", USERS).start();
+        unsecured = TestServer.builder().corsOrigin(SHOP).enableAdminApi().enableLifecycleApi().start();
+        secured = builderForAllOrigins("users.yml", USERS).start();
     }
 
     @AfterAll
     static void stop() {
-        open.close();
-        closed.close();
+        unsecured.close();
+        secured.close();
     }
 
     @BeforeEach
-    void clear() {
-        open.log.clear();
-        closed.log.clear();
+    void clearState() {
+        unsecured.log.clear();
+        secured.log.clear();
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -78,8 +78,8 @@ class CorsTest {
         "PUT, /metrics/job@base64/YQ",
         "POST, /api/v2/push?dry_run=true"
     })
-    void answersThePreflightOfAPushWithoutAPassword(String method, String target) throws IOException {
-        Reply reply = preflight(closed, method, target, SHOP);
+    void pushPreflightNeedsNoCredentials(String method, String target) throws IOException {
+        Reply reply = sendPreflight(secured, method, target, SHOP);
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header(ALLOW_ORIGIN)).isEqualTo(SHOP);
@@ -88,7 +88,7 @@ class CorsTest {
                 .isEqualTo("Authorization, Content-Encoding, Content-Type, Idempotency-Key");
         assertThat(reply.header("Access-Control-Max-Age")).isEqualTo("7200");
         assertThat(reply.header("Vary")).isEqualTo("Origin");
-        assertThat(closed.log.commands()).isEmpty();
+        assertThat(secured.log.commands()).isEmpty();
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -98,83 +98,83 @@ class CorsTest {
         "POST, /api/v2/trash/restore?all=true",
         "POST, /-/quit"
     })
-    void keepsOtherWritesClosed(String method, String target) throws IOException {
-        assertThat(corsHeaders(preflight(open, method, target, SHOP))).isEmpty();
-        assertThat(preflight(closed, method, target, SHOP).status()).isEqualTo(401);
+    void rejectsCrossOriginWritesOtherThanPushes(String method, String target) throws IOException {
+        assertThat(corsHeaders(sendPreflight(unsecured, method, target, SHOP))).isEmpty();
+        assertThat(sendPreflight(secured, method, target, SHOP).status()).isEqualTo(401);
 
-        Reply reply = open.ask(method, target, "", FROM_SHOP, CROSS_SITE);
+        Reply reply = unsecured.request(method, target, "", FROM_SHOP, CROSS_SITE);
 
         assertThat(reply.status()).isEqualTo(403);
         assertThat(corsHeaders(reply)).isEmpty();
-        assertThat(open.log.commands()).isEmpty();
+        assertThat(unsecured.log.commands()).isEmpty();
     }
 
     @Test
-    void leavesTheHeadersOfReadsAsTheyAre() throws IOException {
-        assertThat(corsHeaders(open.get("/metrics", FROM_SHOP))).isEmpty();
-        assertThat(corsHeaders(open.get("/api/v2/groups", FROM_SHOP))).isEmpty();
-        assertThat(open.get("/api/v1/metrics", FROM_SHOP).header(ALLOW_ORIGIN)).isEqualTo("*");
-        assertThat(preflight(open, "PUT", "/api/v1/admin/wipe", SHOP).header("Access-Control-Allow-Methods"))
+    void doesNotChangeCorsHeadersOfReadEndpoints() throws IOException {
+        assertThat(corsHeaders(unsecured.get("/metrics", FROM_SHOP))).isEmpty();
+        assertThat(corsHeaders(unsecured.get("/api/v2/groups", FROM_SHOP))).isEmpty();
+        assertThat(unsecured.get("/api/v1/metrics", FROM_SHOP).header(ALLOW_ORIGIN)).isEqualTo("*");
+        assertThat(sendPreflight(unsecured, "PUT", "/api/v1/admin/wipe", SHOP).header("Access-Control-Allow-Methods"))
                 .isEqualTo("GET, POST, DELETE, OPTIONS");
     }
 
     @Test
-    void letsThePageReadEachResponse() throws IOException {
+    void addsCorsHeadersToPushResponsesOfAnyStatus() throws IOException {
         String pushes = "{\"pushes\": [{\"labels\": {\"job\": \"b\"}, \"method\": \"PUT\", \"body\": \"m 1\\n\"}]}";
-        assertReadable(200, open.put(GROUP, "m 1\n", FROM_SHOP, CROSS_SITE));
-        assertReadable(200, open.post("/api/v2/push", pushes, FROM_SHOP, CROSS_SITE, "Content-Type: application/json"));
-        assertReadable(400, open.post(GROUP, "m one\n", FROM_SHOP));
-        assertReadable(401, closed.post(GROUP, "m 1\n", FROM_SHOP));
-        assertReadable(413, open.post(GROUP, "#".repeat(TestServer.BODY_BYTES_MAX + 1), FROM_SHOP));
+        assertCorsResponse(200, unsecured.put(GROUP, "m 1\n", FROM_SHOP, CROSS_SITE));
+        assertCorsResponse(200, unsecured.post("/api/v2/push", pushes, FROM_SHOP, CROSS_SITE, "Content-Type: application/json"));
+        assertCorsResponse(400, unsecured.post(GROUP, "m one\n", FROM_SHOP));
+        assertCorsResponse(401, secured.post(GROUP, "m 1\n", FROM_SHOP));
+        assertCorsResponse(413, unsecured.post(GROUP, "#".repeat(TestServer.BODY_BYTES_MAX + 1), FROM_SHOP));
 
-        open.log.failAppends(new NotAppendedException("no leader"));
-        assertReadable(503, open.post(GROUP, "m 1\n", FROM_SHOP));
-        open.log.failAppends(new OutcomeUnknownException("no answer"));
-        assertReadable(504, open.post(GROUP, "m 1\n", FROM_SHOP));
-        open.log.failAppends(new IllegalStateException("a fault of the node"));
-        assertReadable(500, open.post(GROUP, "m 1\n", FROM_SHOP));
+        unsecured.log.failAppends(new NotAppendedException("no leader"));
+        assertCorsResponse(503, unsecured.post(GROUP, "m 1\n", FROM_SHOP));
+        unsecured.log.failAppends(new OutcomeUnknownException("no answer"));
+        assertCorsResponse(504, unsecured.post(GROUP, "m 1\n", FROM_SHOP));
+        unsecured.log.failAppends(new IllegalStateException("a fault of the node"));
+        assertCorsResponse(500, unsecured.post(GROUP, "m 1\n", FROM_SHOP));
 
-        closed.rules("access: [{user: alice, may: scrape}]");
-        assertReadable(403, closed.post(GROUP, "m 1\n", FROM_SHOP, ALICE));
+        secured.applyRules("access: [{user: alice, may: scrape}]");
+        assertCorsResponse(403, secured.post(GROUP, "m 1\n", FROM_SHOP, ALICE));
     }
 
     @Test
-    void answersPreflightsBelowThePrefixAndBeyondTheRateLimit() throws IOException {
+    void preflightRespectsRoutePrefixAndBypassesRateLimit() throws IOException {
         String config = "rate_limit: {interval: 1h, burst: 1}\nhttp_server_config: {headers: {X-Frame-Options: deny}}";
         try (TestServer server =
-                allowingAll("limit.yml", config).routePrefix("/p").start()) {
-            assertThat(corsHeaders(preflight(server, "PUT", GROUP, SHOP))).isEmpty();
+                builderForAllOrigins("limit.yml", config).routePrefix("/p").start()) {
+            assertThat(corsHeaders(sendPreflight(server, "PUT", GROUP, SHOP))).isEmpty();
 
-            Reply reply = preflight(server, "PUT", "/p" + GROUP, SHOP);
+            Reply reply = sendPreflight(server, "PUT", "/p" + GROUP, SHOP);
 
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.header(ALLOW_ORIGIN)).isEqualTo(SHOP);
             assertThat(reply.header("X-Frame-Options")).isEqualTo("deny");
-            assertReadable(429, server.put("/p" + GROUP, "m 1\n", FROM_SHOP));
+            assertCorsResponse(429, server.put("/p" + GROUP, "m 1\n", FROM_SHOP));
         }
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"https://other.example", "https://shop.example.org", "http://shop.example", "null"})
-    void storesNothingForAnotherOrigin(String origin) throws IOException {
+    void rejectsPushFromDisallowedOrigin(String origin) throws IOException {
         for (Reply reply : List.of(
-                preflight(open, "PUT", GROUP, origin),
-                open.post(GROUP, "m 1\n", "Origin: " + origin, CROSS_SITE),
-                open.post(GROUP, "m 1\n", "Origin: " + origin),
-                open.put(GROUP, "m 1\n", "Origin: " + origin))) {
+                sendPreflight(unsecured, "PUT", GROUP, origin),
+                unsecured.post(GROUP, "m 1\n", "Origin: " + origin, CROSS_SITE),
+                unsecured.post(GROUP, "m 1\n", "Origin: " + origin),
+                unsecured.put(GROUP, "m 1\n", "Origin: " + origin))) {
             assertThat(reply.status()).isEqualTo(403);
-            assertThat(reply.error())
+            assertThat(reply.errorMessage())
                     .isEqualTo("not stored: --web.cors.origin does not allow pushes from the origin " + origin);
             assertThat(corsHeaders(reply)).isEmpty();
             assertThat(reply.header("Vary")).isEqualTo("Origin");
         }
-        assertThat(open.log.commands()).isEmpty();
+        assertThat(unsecured.log.commands()).isEmpty();
     }
 
     @Test
-    void acceptsProgramsAndItsOwnPages() throws IOException {
+    void acceptsNonBrowserAndSameOriginPushes() throws IOException {
         for (String header : List.of("X: a program", "Origin: http://test", "Sec-Fetch-Site: same-origin")) {
-            Reply reply = open.post(GROUP, "m 1\n", header);
+            Reply reply = unsecured.post(GROUP, "m 1\n", header);
 
             assertThat(reply.status()).as(header).isEqualTo(200);
             assertThat(corsHeaders(reply)).isEmpty();
@@ -182,12 +182,12 @@ class CorsTest {
     }
 
     @Test
-    void neverRepeatsAMalformedOrigin() throws IOException {
+    void neverEchoesMalformedOrigin() throws IOException {
         for (String origin : List.of("*", "https://<b>", "https://a https://b", "https://" + "a".repeat(100_000))) {
-            Reply reply = closed.put(GROUP, "m 1\n", "Origin: " + origin, ALICE);
+            Reply reply = secured.put(GROUP, "m 1\n", "Origin: " + origin, ALICE);
 
             assertThat(reply.status()).isEqualTo(403);
-            assertThat(reply.error()).endsWith("has no valid Origin header");
+            assertThat(reply.errorMessage()).endsWith("has no valid Origin header");
             assertThat(corsHeaders(reply)).isEmpty();
         }
     }
@@ -202,23 +202,23 @@ class CorsTest {
             https://any.example  | POST | Content-Type: application/octet-stream    | 200
             https://any.example  | PUT  | Content-Type: text/plain                  | 200
             """)
-    void letsOnlyANamedOriginUseARememberedPassword(String origin, String method, String header, int status)
+    void onlyListedOriginMayUseSavedPassword(String origin, String method, String header, int status)
             throws IOException {
-        Reply reply = closed.ask(method, GROUP, "m 1\n", "Origin: " + origin, CROSS_SITE, ALICE, header);
+        Reply reply = secured.request(method, GROUP, "m 1\n", "Origin: " + origin, CROSS_SITE, ALICE, header);
 
         assertThat(reply.status()).isEqualTo(status);
-        assertThat(closed.log.commands()).hasSize(status == 200 ? 1 : 0);
-        for (Reply each : List.of(reply, preflight(closed, method, GROUP, origin))) {
-            assertThat(each.header(ALLOW_ORIGIN)).isEqualTo(origin);
-            assertThat(each.header(ALLOW_CREDENTIALS)).isEqualTo(origin.equals(SHOP) ? "true" : "");
+        assertThat(secured.log.commands()).hasSize(status == 200 ? 1 : 0);
+        for (Reply response : List.of(reply, sendPreflight(secured, method, GROUP, origin))) {
+            assertThat(response.header(ALLOW_ORIGIN)).isEqualTo(origin);
+            assertThat(response.header(ALLOW_CREDENTIALS)).isEqualTo(origin.equals(SHOP) ? "true" : "");
         }
     }
 
     @Test
-    void letsOnlyANamedOriginUseAClientCertificate() throws IOException {
-        String config = TestCertificates.server("ec") + "  client_auth_type: RequireAndVerifyClientCert\n"
+    void onlyListedOriginMayUseClientCertificate() throws IOException {
+        String config = TestCertificates.serverTlsConfig("ec") + "  client_auth_type: RequireAndVerifyClientCert\n"
                 + "  client_ca_file: " + TestCertificates.certificate("ca");
-        try (TestServer server = allowingAll("tls.yml", config).start()) {
+        try (TestServer server = builderForAllOrigins("tls.yml", config).start()) {
             assertThat(putWithCertificate(server, "https://any.example"))
                     .contains("cannot use the browser's client certificate", " 403 ");
             assertThat(server.log.commands()).isEmpty();
@@ -227,10 +227,10 @@ class CorsTest {
     }
 
     @Test
-    void changesNothingWithoutTheFlag() throws IOException {
-        try (TestServer server = TestServer.with().start()) {
+    void addsNoCorsHeadersUnlessConfigured() throws IOException {
+        try (TestServer server = TestServer.builder().start()) {
             for (Reply reply : List.of(
-                    preflight(server, "PUT", GROUP, SHOP), server.post(GROUP, "m 1\n", FROM_SHOP, CROSS_SITE))) {
+                    sendPreflight(server, "PUT", GROUP, SHOP), server.post(GROUP, "m 1\n", FROM_SHOP, CROSS_SITE))) {
                 assertThat(reply.status()).isEqualTo(200);
                 assertThat(corsHeaders(reply)).isEmpty();
                 assertThat(reply.hasHeader("Vary")).isFalse();
@@ -238,14 +238,14 @@ class CorsTest {
         }
     }
 
-    private static TestServer.Setup allowingAll(String file, String webConfig) throws IOException {
-        return TestServer.with()
+    private static TestServer.Builder builderForAllOrigins(String file, String webConfig) throws IOException {
+        return TestServer.builder()
                 .corsOrigin(SHOP + "|.*")
                 .webConfig(Files.writeString(directory.resolve(file), webConfig));
     }
 
-    private static Reply preflight(TestServer server, String method, String target, String origin) throws IOException {
-        return server.ask("OPTIONS", target, "", "Origin: " + origin, "Access-Control-Request-Method: " + method);
+    private static Reply sendPreflight(TestServer server, String method, String target, String origin) throws IOException {
+        return server.request("OPTIONS", target, "", "Origin: " + origin, "Access-Control-Request-Method: " + method);
     }
 
     private static String putWithCertificate(TestServer server, String origin) {
@@ -255,7 +255,7 @@ class CorsTest {
                 .output();
     }
 
-    private static void assertReadable(int status, Reply reply) {
+    private static void assertCorsResponse(int status, Reply reply) {
         assertThat(reply.status()).as(reply.toString()).isEqualTo(status);
         assertThat(reply.header(ALLOW_ORIGIN)).as(reply.toString()).isEqualTo(SHOP);
         assertThat(reply.header("Access-Control-Expose-Headers")).isEqualTo("Quorumgate-Hint, Retry-After");

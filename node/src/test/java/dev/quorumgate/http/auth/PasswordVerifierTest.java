@@ -20,167 +20,167 @@ class PasswordVerifierTest {
     private static final String HASH = "$2y$07$" + "a".repeat(53);
     private static final Map<String, Secret> USERS = Map.of("alice", new Secret(HASH));
 
-    private final List<String> compared = new CopyOnWriteArrayList<>();
-    private volatile CountDownLatch slow = new CountDownLatch(0);
+    private final List<String> comparedHashes = new CopyOnWriteArrayList<>();
+    private volatile CountDownLatch hashLatch = new CountDownLatch(0);
 
-    private final PasswordVerifier passwords = new PasswordVerifier(this::matches, 1);
+    private final PasswordVerifier verifier = new PasswordVerifier(this::matches, 1);
 
     private boolean matches(byte[] password, String hash) {
         try {
-            slow.await();
+            hashLatch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        compared.add(hash);
+        comparedHashes.add(hash);
         return new String(password, StandardCharsets.UTF_8).equals("right");
     }
 
     @Test
-    void checksAPasswordOncePerResult() throws Exception {
+    void cachesResultsOfCorrectAndWrongPasswords() throws Exception {
         for (int i = 0; i < 3; i++) {
-            assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
-            assertThat(check("alice", "wrong").get()).isEqualTo(PasswordVerifier.Verdict.WRONG);
+            assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Result.RIGHT);
+            assertThat(check("alice", "wrong").get()).isEqualTo(PasswordVerifier.Result.WRONG);
         }
 
-        assertThat(compared).containsExactly(HASH, HASH);
+        assertThat(comparedHashes).containsExactly(HASH, HASH);
     }
 
     @Test
-    void unknownUsersCostTheSameAndAreRefused() throws Exception {
-        assertThat(check("nobody", "right").get()).isEqualTo(PasswordVerifier.Verdict.WRONG);
+    void rejectsUnknownUserAtSameBcryptCost() throws Exception {
+        assertThat(check("nobody", "right").get()).isEqualTo(PasswordVerifier.Result.WRONG);
 
-        assertThat(compared).singleElement().asString().startsWith("$2y$07$").hasSize(60);
+        assertThat(comparedHashes).singleElement().asString().startsWith("$2y$07$").hasSize(60);
     }
 
     @Test
-    void checksThePasswordAgainWhenTheHashChanges() throws Exception {
-        assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
-        String other = "$2y$07$" + "b".repeat(53);
+    void rechecksPasswordWhenHashChanges() throws Exception {
+        assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Result.RIGHT);
+        String newHash = "$2y$07$" + "b".repeat(53);
 
-        passwords
-                .check(Map.of("alice", new Secret(other)), credentials("alice", "right"), "10.0.0.1")
+        verifier
+                .verify(Map.of("alice", new Secret(newHash)), credentials("alice", "right"), "10.0.0.1")
                 .get();
 
-        assertThat(compared).containsExactly(HASH, other);
+        assertThat(comparedHashes).containsExactly(HASH, newHash);
     }
 
     @Test
-    void sharesTheAnswerOfEqualQueries() throws Exception {
-        slow = new CountDownLatch(1);
-        List<CompletableFuture<PasswordVerifier.Verdict>> verdicts = new ArrayList<>();
+    void coalescesConcurrentIdenticalChecks() throws Exception {
+        hashLatch = new CountDownLatch(1);
+        List<CompletableFuture<PasswordVerifier.Result>> results = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            verdicts.add(check("alice", "right"));
+            results.add(check("alice", "right"));
         }
-        slow.countDown();
+        hashLatch.countDown();
 
-        for (CompletableFuture<PasswordVerifier.Verdict> verdict : verdicts) {
-            assertThat(verdict.get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
+        for (CompletableFuture<PasswordVerifier.Result> result : results) {
+            assertThat(result.get()).isEqualTo(PasswordVerifier.Result.RIGHT);
         }
-        assertThat(compared).hasSize(1);
+        assertThat(comparedHashes).hasSize(1);
     }
 
     @Test
-    void guessesDoNotLockOutTheRightPassword() throws Exception {
-        slow = new CountDownLatch(1);
-        List<CompletableFuture<PasswordVerifier.Verdict>> guesses = IntStream.range(0, 300)
+    void guessesDoNotLockOutCorrectPassword() throws Exception {
+        hashLatch = new CountDownLatch(1);
+        List<CompletableFuture<PasswordVerifier.Result>> guesses = IntStream.range(0, 300)
                 .mapToObj(i -> check("alice", "guess " + i))
                 .toList();
-        assertThat(guesses.get(299).get()).isEqualTo(PasswordVerifier.Verdict.TOO_MANY);
-        CompletableFuture<PasswordVerifier.Verdict> right =
-                passwords.check(USERS, credentials("alice", "right"), "10.0.0.2");
-        CompletableFuture<Integer> checksUntilThen = right.thenApply(any -> compared.size());
+        assertThat(guesses.get(299).get()).isEqualTo(PasswordVerifier.Result.TOO_MANY);
+        CompletableFuture<PasswordVerifier.Result> validCheck =
+                verifier.verify(USERS, credentials("alice", "right"), "10.0.0.2");
+        CompletableFuture<Integer> checksUntilThen = validCheck.thenApply(any -> comparedHashes.size());
 
-        slow.countDown();
+        hashLatch.countDown();
 
         await().until(() -> guesses.stream().allMatch(CompletableFuture::isDone));
-        assertThat(right.get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
+        assertThat(validCheck.get()).isEqualTo(PasswordVerifier.Result.RIGHT);
         assertThat(checksUntilThen.get()).isEqualTo(2);
-        slow = new CountDownLatch(1);
-        assertThat(check("alice", "right")).isCompletedWithValue(PasswordVerifier.Verdict.RIGHT);
+        hashLatch = new CountDownLatch(1);
+        assertThat(check("alice", "right")).isCompletedWithValue(PasswordVerifier.Result.RIGHT);
     }
 
     @Test
-    void checksKnownUsersBeforeUnknownOnes() throws Exception {
-        slow = new CountDownLatch(1);
-        List<CompletableFuture<PasswordVerifier.Verdict>> guesses = new ArrayList<>();
+    void prioritizesKnownUsersOverUnknownUsers() throws Exception {
+        hashLatch = new CountDownLatch(1);
+        List<CompletableFuture<PasswordVerifier.Result>> guesses = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             guesses.add(check("nobody " + i, "guess"));
         }
-        CompletableFuture<PasswordVerifier.Verdict> alice = check("alice", "right");
-        slow.countDown();
+        CompletableFuture<PasswordVerifier.Result> alice = check("alice", "right");
+        hashLatch.countDown();
 
-        assertThat(alice.get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
-        for (CompletableFuture<PasswordVerifier.Verdict> guess : guesses) {
-            assertThat(guess.get()).isEqualTo(PasswordVerifier.Verdict.WRONG);
+        assertThat(alice.get()).isEqualTo(PasswordVerifier.Result.RIGHT);
+        for (CompletableFuture<PasswordVerifier.Result> guess : guesses) {
+            assertThat(guess.get()).isEqualTo(PasswordVerifier.Result.WRONG);
         }
-        assertThat(compared.indexOf(HASH)).as("alice among those compared").isLessThanOrEqualTo(1);
-        assertThat(compared).hasSizeLessThan(100);
+        assertThat(comparedHashes.indexOf(HASH)).as("alice among those compared").isLessThanOrEqualTo(1);
+        assertThat(comparedHashes).hasSizeLessThan(100);
     }
 
     @Test
-    void guessesForOneUserDoNotDelayAnother() throws Exception {
+    void guessesForOneUserDoNotLockOutOtherUsers() throws Exception {
         Map<String, Secret> users = Map.of("alice", new Secret(HASH), "bob", new Secret("$2y$07$" + "b".repeat(53)));
-        slow = new CountDownLatch(1);
-        List<CompletableFuture<PasswordVerifier.Verdict>> guesses = new ArrayList<>();
+        hashLatch = new CountDownLatch(1);
+        List<CompletableFuture<PasswordVerifier.Result>> guesses = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            guesses.add(passwords.check(users, credentials("alice", "guess " + i), "10.0.0.1"));
+            guesses.add(verifier.verify(users, credentials("alice", "guess " + i), "10.0.0.1"));
         }
-        CompletableFuture<PasswordVerifier.Verdict> bob =
-                passwords.check(users, credentials("bob", "right"), "10.0.0.1");
-        slow.countDown();
+        CompletableFuture<PasswordVerifier.Result> bob =
+                verifier.verify(users, credentials("bob", "right"), "10.0.0.1");
+        hashLatch.countDown();
 
-        assertThat(bob.get()).isEqualTo(PasswordVerifier.Verdict.RIGHT);
+        assertThat(bob.get()).isEqualTo(PasswordVerifier.Result.RIGHT);
         assertThat(guesses)
-                .allMatch(guess -> guess.getNow(PasswordVerifier.Verdict.WRONG) != PasswordVerifier.Verdict.RIGHT);
+                .allMatch(guess -> guess.getNow(PasswordVerifier.Result.WRONG) != PasswordVerifier.Result.RIGHT);
     }
 
     /** Unknown users must not share a cached result, because a fast rejection would reveal which users do not exist. */
     @Test
-    void checksTheSameGuessForEachUnknownUser() throws Exception {
+    void checksSameGuessSeparatelyForEachUnknownUser() throws Exception {
         check("bob", "guess").get();
         check("eve", "guess").get();
 
-        assertThat(compared).hasSize(2);
+        assertThat(comparedHashes).hasSize(2);
     }
 
     @Test
-    void wrongGuessesEvictOnlyEachOtherFromTheCache() throws Exception {
+    void wrongGuessesDoNotEvictCachedValidPassword() throws Exception {
         check("alice", "right").get();
         for (int i = 0; i < 1100; i++) {
             check("alice", "guess " + i).get();
         }
-        compared.clear();
+        comparedHashes.clear();
 
         check("alice", "right").get();
-        assertThat(compared).isEmpty();
+        assertThat(comparedHashes).isEmpty();
         check("alice", "guess 0").get();
-        assertThat(compared).hasSize(1);
+        assertThat(comparedHashes).hasSize(1);
     }
 
     @Test
-    void verifiesTheSaltedHashesOfTheHelmChart() throws Exception {
+    void verifiesSaltedSha256HashesFromHelmChart() throws Exception {
         Map<String, Secret> users = Map.of(
                 "alice",
                 new Secret(
                         "$sha256$0123456789abcdef$e9eee5c51ad6fe0bf06b792c1c2181bad8c087b2b5ec9dc15564702e68d40b41"));
-        try (PasswordVerifier real = new PasswordVerifier()) {
-            assertThat(real.check(users, credentials("alice", "right"), "").get())
-                    .isEqualTo(PasswordVerifier.Verdict.RIGHT);
-            assertThat(real.check(users, credentials("alice", "wrong"), "").get())
-                    .isEqualTo(PasswordVerifier.Verdict.WRONG);
+        try (PasswordVerifier realVerifier = new PasswordVerifier()) {
+            assertThat(realVerifier.verify(users, credentials("alice", "right"), "").get())
+                    .isEqualTo(PasswordVerifier.Result.RIGHT);
+            assertThat(realVerifier.verify(users, credentials("alice", "wrong"), "").get())
+                    .isEqualTo(PasswordVerifier.Result.WRONG);
         }
 
-        passwords.check(users, credentials("bob", "right"), "").get();
-        assertThat(compared).singleElement().asString().startsWith("$2y$10$");
+        verifier.verify(users, credentials("bob", "right"), "").get();
+        assertThat(comparedHashes).singleElement().asString().startsWith("$2y$10$");
     }
 
-    private CompletableFuture<PasswordVerifier.Verdict> check(String user, String password) {
-        return passwords.check(USERS, credentials(user, password), "10.0.0.1");
+    private CompletableFuture<PasswordVerifier.Result> check(String user, String password) {
+        return verifier.verify(USERS, credentials(user, password), "10.0.0.1");
     }
 
     private static BasicCredentials credentials(String user, String password) {
-        byte[] both = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return BasicCredentials.of("Basic " + Base64.getEncoder().encodeToString(both))
+        byte[] userAndPassword = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return BasicCredentials.parse("Basic " + Base64.getEncoder().encodeToString(userAndPassword))
                 .orElseThrow();
     }
 }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import ch.qos.logback.classic.Level;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
@@ -34,16 +34,16 @@ class RouteGuardTest {
 
     private static final String USERS = "basic_auth_users:\n  alice: " + HASH + "\n";
     private static final String GROUP = "/metrics/job/a";
-    private static final String ALICE = basic("alice:secret");
+    private static final String ALICE = basicAuthHeader("alice:secret");
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest(name = "{0} {1}, {2}")
-    @MethodSource("strangers")
-    void refusesWhoeverHasNotTheRightPassword(String method, String target, String header) throws IOException {
-        try (TestServer server = start(USERS + "http_server_config: {headers: {X-Frame-Options: deny}}\n")) {
-            Reply reply = server.ask(method, target, "", header);
+    @MethodSource("unauthenticatedRequests")
+    void returns401WithoutValidCredentials(String method, String target, String header) throws IOException {
+        try (TestServer server = startServer(USERS + "http_server_config: {headers: {X-Frame-Options: deny}}\n")) {
+            Reply reply = server.request(method, target, "", header);
 
             assertThat(reply.status()).as(reply.toString()).isEqualTo(401);
             assertThat(reply.header("WWW-Authenticate")).isEqualTo("Basic");
@@ -55,13 +55,13 @@ class RouteGuardTest {
         }
     }
 
-    static Stream<Arguments> strangers() {
+    static Stream<Arguments> unauthenticatedRequests() {
         return Stream.of(
                 arguments("PUT", GROUP, "X: no credentials"),
-                arguments("PUT", GROUP, basic("alice:wrong")),
-                arguments("PUT", GROUP, basic("bob:secret")),
-                arguments("PUT", GROUP, basic("alice:")),
-                arguments("PUT", GROUP, basic("alice")),
+                arguments("PUT", GROUP, basicAuthHeader("alice:wrong")),
+                arguments("PUT", GROUP, basicAuthHeader("bob:secret")),
+                arguments("PUT", GROUP, basicAuthHeader("alice:")),
+                arguments("PUT", GROUP, basicAuthHeader("alice")),
                 arguments("PUT", GROUP, "Authorization: Bearer secret"),
                 arguments("PUT", GROUP, "Authorization: Basic ***"),
                 arguments("GET", "/metrics", "X: y"),
@@ -72,10 +72,10 @@ class RouteGuardTest {
 
     @Test
     void countsWrongPasswordsAndWarnsOnce() throws IOException {
-        try (TestServer server = start(USERS);
-                Logs logs = Logs.open()) {
+        try (TestServer server = startServer(USERS);
+                LogCapture logs = LogCapture.open()) {
             for (String guess : List.of("alice:a", "alice:b", "bob:c")) {
-                server.get("/", basic(guess));
+                server.get("/", basicAuthHeader(guess));
             }
 
             assertThat(server.get("/metrics", ALICE).text()).contains("quorumgate_auth_failures_total 3\n");
@@ -87,8 +87,8 @@ class RouteGuardTest {
     }
 
     @Test
-    void refusesAPushFromAnotherSiteWithThePasswordOfAUser() throws IOException {
-        try (TestServer server = start(USERS)) {
+    void rejectsCrossSitePushDespiteValidCredentials() throws IOException {
+        try (TestServer server = startServer(USERS)) {
             assertThat(server.post(GROUP, "m 1\n", ALICE, "Sec-Fetch-Site: cross-site")
                             .status())
                     .isEqualTo(403);
@@ -100,8 +100,8 @@ class RouteGuardTest {
     }
 
     @Test
-    void escapesTheLabelsOfOtherGroupsInErrors() throws IOException {
-        try (TestServer server = start(USERS)) {
+    void escapesLabelsOfOtherGroupsInErrors() throws IOException {
+        try (TestServer server = startServer(USERS)) {
             server.put("/metrics/job/%1B%C2%9B", "# TYPE m gauge\nm 1\n", ALICE);
 
             assertThat(server.put(GROUP, "# TYPE m counter\nm 1\n", ALICE).text())
@@ -110,8 +110,8 @@ class RouteGuardTest {
     }
 
     @Test
-    void acceptsTheRightPassword() throws IOException {
-        try (TestServer server = start(USERS)) {
+    void acceptsCorrectPassword() throws IOException {
+        try (TestServer server = startServer(USERS)) {
             for (int i = 0; i < 2; i++) {
                 assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(200);
             }
@@ -121,23 +121,23 @@ class RouteGuardTest {
     }
 
     @Test
-    void readsTheBodyOfAnUnauthorizedRequestSoThatClientsSeeTheResponse() throws IOException {
-        try (TestServer server = start(USERS);
+    void drainsBodyOfUnauthorizedRequest() throws IOException {
+        try (TestServer server = startServer(USERS);
                 RawConnection connection = server.connect()) {
-            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 8000000") + "m");
+            connection.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 8000000") + "m");
             assertThat(connection.receive().status()).isEqualTo(401);
             connection.send("x".repeat(8_000_000 - 1));
-            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 4", ALICE) + "m 1\n");
+            connection.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 4", ALICE) + "m 1\n");
 
             assertThat(connection.receive().status()).isEqualTo(200);
         }
     }
 
     @Test
-    void refusesABodyBefore100Continue() throws IOException {
-        try (TestServer server = start(USERS);
+    void returns401InsteadOf100Continue() throws IOException {
+        try (TestServer server = startServer(USERS);
                 RawConnection connection = server.connect()) {
-            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 4", "Expect: 100-continue"));
+            connection.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 4", "Expect: 100-continue"));
 
             assertThat(connection.receive().status()).isEqualTo(401);
         }
@@ -145,14 +145,14 @@ class RouteGuardTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("healthPaths")
-    void opensHealthAloneWhereThatIsWanted(String method, String target, int status) throws IOException {
+    void publicHealthExemptsOnlyHealthChecksFromAuth(String method, String target, int status) throws IOException {
         Path file = Files.writeString(directory.resolve("web.yml"), USERS);
-        try (TestServer server = TestServer.with()
+        try (TestServer server = TestServer.builder()
                 .webConfig(file)
-                .publicHealth()
+                .publicHealthChecks()
                 .routePrefix("/p")
                 .start()) {
-            assertThat(server.ask(method, target, "").status()).isEqualTo(status);
+            assertThat(server.request(method, target, "").status()).isEqualTo(status);
         }
     }
 
@@ -171,8 +171,8 @@ class RouteGuardTest {
     }
 
     @Test
-    void limitsTheRateOfRequests() throws IOException {
-        try (TestServer server = start(USERS
+    void returns429AboveRateLimit() throws IOException {
+        try (TestServer server = startServer(USERS
                 + "rate_limit: {interval: 1h, burst: 2}\n"
                 + "http_server_config: {headers: {X-Frame-Options: deny}}\n")) {
             assertThat(server.get("/-/healthy").status()).isEqualTo(401);
@@ -187,19 +187,19 @@ class RouteGuardTest {
     }
 
     @Test
-    void reloadsTheFileAndKeepsTheLastValidOne() throws IOException {
+    void reloadsWebConfigAndKeepsLastValidVersion() throws IOException {
         Path file = Files.writeString(directory.resolve("web.yml"), USERS);
-        try (TestServer server = TestServer.with().webConfig(file).start();
-                Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
+        try (TestServer server = TestServer.builder().webConfig(file).start();
+                LogCapture logs = LogCapture.open(Level.WARN, WebConfigFile.class)) {
             assertThat(server.get("/-/healthy", ALICE).status()).isEqualTo(200);
 
             Files.writeString(file, USERS.replace("alice", "carol"));
             await().until(() -> server.get("/-/healthy", ALICE).status() == 401);
-            assertThat(server.get("/-/healthy", basic("carol:secret")).status()).isEqualTo(200);
+            assertThat(server.get("/-/healthy", basicAuthHeader("carol:secret")).status()).isEqualTo(200);
 
             Files.writeString(file, USERS + "unknown: 1\n");
             await().until(() -> logs.events().toString().contains("keeps the last valid one"));
-            assertThat(server.put(GROUP, "m 1\n", basic("carol:secret")).status())
+            assertThat(server.put(GROUP, "m 1\n", basicAuthHeader("carol:secret")).status())
                     .isEqualTo(200);
             assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(401);
 
@@ -219,13 +219,13 @@ class RouteGuardTest {
         }
     }
 
-    private static String basic(String credentials) {
+    private static String basicAuthHeader(String credentials) {
         return "Authorization: Basic "
                 + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
-    private TestServer start(String config) throws IOException {
-        return TestServer.with()
+    private TestServer startServer(String config) throws IOException {
+        return TestServer.builder()
                 .webConfig(Files.writeString(directory.resolve("web.yml"), config))
                 .start();
     }

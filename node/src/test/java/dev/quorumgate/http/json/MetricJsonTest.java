@@ -24,12 +24,12 @@ class MetricJsonTest {
     private static final int BUCKETS = 10_000;
 
     @Test
-    void sortsAllClassicBucketsByTheTextOfTheirBounds() throws IOException {
+    void sortsClassicBucketsLexicographicallyByBound() throws IOException {
         Histogram.Builder histogram = Histogram.newBuilder();
         IntStream.range(0, BUCKETS)
                 .forEach(i -> histogram.addBucket(Bucket.newBuilder().setUpperBound(i)));
 
-        assertThat(found("\"(\\d+)\":", histogram))
+        assertThat(findInJson("\"(\\d+)\":", histogram))
                 .isEqualTo(IntStream.range(0, BUCKETS)
                         .mapToObj(Integer::toString)
                         .sorted()
@@ -37,26 +37,26 @@ class MetricJsonTest {
     }
 
     @Test
-    void beginsWithTheLowestNegativeBucket() throws IOException {
+    void writesLowestNegativeBucketFirst() throws IOException {
         Histogram.Builder histogram = Histogram.newBuilder()
                 .setSchema(8)
                 .addNegativeSpan(BucketSpan.newBuilder().setLength(BUCKETS))
                 .addAllNegativeDelta(Collections.nCopies(BUCKETS, 1L));
 
-        assertThat(found("\"(\\d+)\"]", histogram))
+        assertThat(findInJson("\"(\\d+)\"]", histogram))
                 .isEqualTo(IntStream.range(0, BUCKETS)
                         .mapToObj(i -> Integer.toString(BUCKETS - i))
                         .toList());
     }
 
-    private static List<String> found(String pattern, Histogram.Builder histogram) throws IOException {
+    private static List<String> findInJson(String pattern, Histogram.Builder histogram) throws IOException {
         MetricFamily family = new MetricFamily.Builder()
                 .add(
                         List.of(),
                         Metric.newBuilder().setHistogram(histogram).build().toByteArray())
                 .build(new FamilyMetadata("h", MetricType.HISTOGRAM, Optional.empty(), Optional.empty()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        JsonDocument.of(json -> MetricJson.writeAll(json, family)).writeTo(out);
+        JsonDocument.of(json -> MetricJson.writeSeriesArray(json, family)).writeTo(out);
         return Pattern.compile(pattern)
                 .matcher(out.toString(StandardCharsets.UTF_8))
                 .results()

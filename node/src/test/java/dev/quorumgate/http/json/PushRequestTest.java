@@ -21,7 +21,7 @@ class PushRequestTest {
     private static final int BYTES_MAX = 1 << 20;
     private static final int MESSAGE_LENGTH_MAX = 600;
 
-    static Stream<Arguments> unreadable() {
+    static Stream<Arguments> unparsableBodies() {
         Charset utf32 = Charset.forName("UTF-32BE");
         return Stream.of(
                 arguments("a number of 1500 digits", utf8("{\"pushes\":" + "1".repeat(1500) + "}")),
@@ -36,8 +36,8 @@ class PushRequestTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("unreadable")
-    void refusesUnreadableInputWithAShortError(String name, byte[] body) {
+    @MethodSource("unparsableBodies")
+    void rejectsUnparsableInputWithShortError(String name, byte[] body) {
         assertThatThrownBy(() -> PushRequest.parse(new ByteArrayInputStream(body), BYTES_MAX))
                 .isInstanceOf(InvalidParameterException.class)
                 .satisfies(

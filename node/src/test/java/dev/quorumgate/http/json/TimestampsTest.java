@@ -16,7 +16,7 @@ class TimestampsTest {
         "1700000000000000010, Europe/Berlin, 2023-11-14T23:13:20.00000001+01:00",
         "1700000000000000000, America/St_Johns, 2023-11-14T18:43:20-03:30",
     })
-    void areWrittenAsGoWritesThem(long nanos, String zone, String expected) {
+    void formatsTimestampsLikeGo(long nanos, String zone, String expected) {
         Timestamps timestamps = new Timestamps(ZoneId.of(zone));
 
         assertThat(timestamps.format(nanos)).isEqualTo(expected);

@@ -58,7 +58,7 @@ class OtlpGrpcTest {
 
     private static final ExportMetricsServiceRequest ROWS = ofProcess("a", counter("rows", DELTA, 2));
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private int port;
 
     @TempDir
@@ -66,15 +66,15 @@ class OtlpGrpcTest {
 
     @AfterEach
     void close() throws Exception {
-        while (!opened.isEmpty()) {
-            opened.pop().close();
+        while (!resources.isEmpty()) {
+            resources.pop().close();
         }
     }
 
     @Test
-    void anExportCountsOnceWithAndWithoutGzipAndABadPointIsAPartialSuccess() throws IOException {
-        TestServer server = start(TestServer.with());
-        var stub = stub(InsecureChannelCredentials.create());
+    void deduplicatesGzippedRetryAndReportsPartialSuccess() throws IOException {
+        TestServer server = startServer(TestServer.builder());
+        var stub = newStub(InsecureChannelCredentials.create());
 
         assertThat(stub.export(ROWS).hasPartialSuccess()).isFalse();
         assertThat(stub.withCompression("gzip").export(ROWS).hasPartialSuccess())
@@ -91,9 +91,9 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void onlyATemporaryFailureHasAStatusThatSdksRetry() throws IOException {
-        TestServer server = start(TestServer.with());
-        var stub = stub(InsecureChannelCredentials.create());
+    void returnsRetryableStatusOnlyForTemporaryFailure() throws IOException {
+        TestServer server = startServer(TestServer.builder());
+        var stub = newStub(InsecureChannelCredentials.create());
         ExportMetricsServiceRequest large = ofProcess("x".repeat(TestServer.BODY_BYTES_MAX), gauge("g", 1));
 
         for (int i = 0; i < 5; i++) {
@@ -111,11 +111,11 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void aSingleNodeRefusesAnExportThatIsMeantForAMember() throws IOException {
-        TestServer server = start(TestServer.with());
+    void singleNodeRejectsExportThatExpectsClusterMember() throws IOException {
+        TestServer server = startServer(TestServer.builder());
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("Quorumgate-Expect", Metadata.ASCII_STRING_MARSHALLER), "member");
-        var stub = stub(InsecureChannelCredentials.create())
+        var stub = newStub(InsecureChannelCredentials.create())
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
 
         server.isSingleNode = true;
@@ -129,9 +129,9 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void aHugeMessageIsListedAndLeavesItsConnectionOpen() throws IOException {
-        TestServer server = start(TestServer.with());
-        var stub = stub(InsecureChannelCredentials.create());
+    void oversizedMessageIsRecordedAndKeepsConnectionOpen() throws IOException {
+        TestServer server = startServer(TestServer.builder());
+        var stub = newStub(InsecureChannelCredentials.create());
 
         assertThatThrownBy(() -> stub.export(ofProcess("x".repeat(17 << 20), gauge("g", 1))))
                 .hasMessageStartingWith("INVALID_ARGUMENT: the body has more than");
@@ -144,16 +144,16 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void exportsWaitInTheQueueOfPushes() throws Exception {
-        TestServer server = start(TestServer.with().oneAtATime(1));
-        var stub = stub(InsecureChannelCredentials.create());
+    void exportsWaitInPushQueue() throws Exception {
+        TestServer server = startServer(TestServer.builder().serialPushQueue(1));
+        var stub = newStub(InsecureChannelCredentials.create());
         server.log.holdCommands();
         try (RawConnection push = server.connect()) {
-            push.send(RawConnection.head("PUT", "/metrics/job/a"));
-            await().until(() -> server.log.heldCount() == 1);
+            push.send(RawConnection.requestHead("PUT", "/metrics/job/a"));
+            await().until(() -> server.log.pendingCount() == 1);
             Future<?> export =
                     MetricsServiceGrpc.newFutureStub(stub.getChannel()).export(ROWS);
-            await().until(() -> server.queue.waiting() == 1);
+            await().until(() -> server.queue.waitingCount() == 1);
 
             assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAVAILABLE: 1 other pushes");
             server.log.release();
@@ -164,15 +164,15 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void silentCallsGiveTheirPlacesToOthers() throws IOException {
-        TestServer server = start(TestServer.with().oneAtATime(30));
-        var stub = stub(InsecureChannelCredentials.create());
+    void idleCallsAreEvictedFromFullQueue() throws IOException {
+        TestServer server = startServer(TestServer.builder().serialPushQueue(30));
+        var stub = newStub(InsecureChannelCredentials.create());
         stub.export(ROWS);
         // Use a streaming call, because the client does not flush the headers of a unary call on their own.
         var method = MetricsServiceGrpc.getExportMethod().toBuilder()
                 .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
                 .build();
-        CompletableFuture<Status> firstEnd = new CompletableFuture<>();
+        CompletableFuture<Status> firstCloseStatus = new CompletableFuture<>();
         for (int i = 0; i < 30; i++) {
             stub.getChannel()
                     .newCall(method, stub.getCallOptions())
@@ -180,37 +180,37 @@ class OtlpGrpcTest {
                             new ClientCall.Listener<>() {
                                 @Override
                                 public void onClose(Status status, Metadata trailers) {
-                                    firstEnd.complete(status);
+                                    firstCloseStatus.complete(status);
                                 }
                             },
                             new Metadata());
         }
-        await().until(() -> server.queue.waiting() == 30);
+        await().until(() -> server.queue.waitingCount() == 30);
         var large = ROWS.toBuilder();
         large.getResourceMetricsBuilder(0).setSchemaUrl("x".repeat(100_000));
 
         assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
         assertThat(stub.export(large.build()).hasPartialSuccess()).isFalse();
 
-        assertThat(firstEnd.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(firstCloseStatus.join().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
-    void largeExportsWaitForTheMemoryOfBodiesAndSmallOnesPass() throws Exception {
-        TestServer server = start(TestServer.with().arrivingMemory(1 << 20).slowAfter(Duration.ofDays(1)));
-        var stub = stub(InsecureChannelCredentials.create());
+    void largeExportsWaitForMemoryWhileSmallExportsProceed() throws Exception {
+        TestServer server = startServer(TestServer.builder().inboundBodyMemory(1 << 20).slowBodyThreshold(Duration.ofDays(1)));
+        var stub = newStub(InsecureChannelCredentials.create());
         var large = ROWS.toBuilder();
         large.getResourceMetricsBuilder(0).setSchemaUrl("x".repeat(300_000));
         try (RawConnection slow = server.connect()) {
-            slow.send(RawConnection.head("PUT", "/metrics/job/a", "Content-Length: 900001") + "#".repeat(900_000));
+            slow.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 900001") + "#".repeat(900_000));
             await().until(() -> server.bodies.memory().usedBytes() > 900_000);
             List<Future<?>> exports = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 exports.add(MetricsServiceGrpc.newFutureStub(stub.getChannel()).export(large.build()));
             }
-            await().until(() -> server.bodies.memory().paused() == 20);
+            await().until(() -> server.bodies.memory().pausedCount() == 20);
             exports.remove(0).cancel(true);
-            await().until(() -> server.queue.waiting() == 19);
+            await().until(() -> server.queue.waitingCount() == 19);
 
             assertThat(stub.export(ROWS).hasPartialSuccess()).isFalse();
             assertThat(slow.send("\n").receive().status()).isEqualTo(200);
@@ -221,86 +221,86 @@ class OtlpGrpcTest {
     }
 
     @Test
-    void connectionsCountAgainstTheLimitOfTheWebServer() throws IOException {
-        start(TestServer.with().restingMax(1));
-        stub(InsecureChannelCredentials.create()).export(ROWS);
+    void connectionsCountTowardHttpConnectionLimit() throws IOException {
+        startServer(TestServer.builder().keepAliveConnectionsMax(1));
+        newStub(InsecureChannelCredentials.create()).export(ROWS);
 
-        assertThatThrownBy(() -> stub(InsecureChannelCredentials.create()).export(ROWS))
+        assertThatThrownBy(() -> newStub(InsecureChannelCredentials.create()).export(ROWS))
                 .isInstanceOf(StatusRuntimeException.class);
     }
 
     @Test
-    void aClientNeedsItsPasswordAndItsRight() throws IOException {
-        TestServer server = start(TestServer.with().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
-        server.rules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");
-        var stub = stub(InsecureChannelCredentials.create());
+    void exportRequiresPasswordAndPushPermission() throws IOException {
+        TestServer server = startServer(TestServer.builder().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
+        server.applyRules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");
+        var stub = newStub(InsecureChannelCredentials.create());
 
         assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
-        assertThatThrownBy(() -> as("alice:wrong", stub).export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
+        assertThatThrownBy(() -> withBasicAuth("alice:wrong", stub).export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
         assertThatThrownBy(() ->
-                        as("alice:secret", stub).export(request(resource("service.name=other", gauge("g", 1)))))
+                        withBasicAuth("alice:secret", stub).export(request(resource("service.name=other", gauge("g", 1)))))
                 .hasMessageStartingWith("PERMISSION_DENIED");
-        assertThat(server.log.latest().byKey().size()).isZero();
-        as("alice:secret", stub).export(ROWS);
-        assertThat(server.log.latest().byKey().size()).isOne();
+        assertThat(server.log.latestView().byKey().size()).isZero();
+        withBasicAuth("alice:secret", stub).export(ROWS);
+        assertThat(server.log.latestView().byKey().size()).isOne();
         assertThat(server.post("/v1/metrics", "{}", "Content-Type: application/json")
                         .text())
                 .isEqualTo("{\"message\":\"Unauthorized\"}");
     }
 
     @Test
-    void aCertificateNamesItsClientAndNewCertificatesNeedNoRestart() throws IOException {
-        TestCa first = new TestCa(directory.resolve("first")).sign(1, "localhost", "alice");
-        TestCa second = new TestCa(directory.resolve("second")).sign(1, "localhost", "alice");
-        Path file = Files.writeString(directory.resolve("web.yml"), tls("first"));
-        TestServer server = start(TestServer.with().webConfig(file));
-        server.rules("access: [{user: alice, may: push}]");
+    void authenticatesByCertificateAndReloadsCertificates() throws IOException {
+        TestCa first = new TestCa(directory.resolve("first")).issueCertificates(1, "localhost", "alice");
+        TestCa second = new TestCa(directory.resolve("second")).issueCertificates(1, "localhost", "alice");
+        Path file = Files.writeString(directory.resolve("web.yml"), tlsConfig("first"));
+        TestServer server = startServer(TestServer.builder().webConfig(file));
+        server.applyRules("access: [{user: alice, may: push}]");
 
-        assertThat(stub(credentials(first, "alice")).export(ROWS).hasPartialSuccess())
+        assertThat(newStub(credentials(first, "alice")).export(ROWS).hasPartialSuccess())
                 .isFalse();
-        assertThatThrownBy(() -> stub(credentials(first, "localhost")).export(ROWS))
+        assertThatThrownBy(() -> newStub(credentials(first, "localhost")).export(ROWS))
                 .hasMessageStartingWith("PERMISSION_DENIED");
-        assertThatThrownBy(() -> stub(TlsChannelCredentials.newBuilder()
+        assertThatThrownBy(() -> newStub(TlsChannelCredentials.newBuilder()
                                 .trustManager(first.caCerts().toFile())
                                 .build())
                         .export(ROWS))
                 .hasMessageStartingWith("UNAVAILABLE");
 
-        Files.writeString(file, tls("second"));
+        Files.writeString(file, tlsConfig("second"));
         await().ignoreExceptions()
-                .until(() -> !stub(credentials(second, "alice")).export(ROWS).hasPartialSuccess());
+                .until(() -> !newStub(credentials(second, "alice")).export(ROWS).hasPartialSuccess());
     }
 
-    private static String tls(String directory) {
+    private static String tlsConfig(String directory) {
         return "tls_server_config: {cert_file: F/localhost.crt, key_file: F/localhost.key, client_ca_file: F/ca.crt, client_auth_type: RequireAndVerifyClientCert}"
                 .replace("F/", directory + "/");
     }
 
-    private static ChannelCredentials credentials(TestCa authority, String name) throws IOException {
-        PemFiles files = authority.files(name);
+    private static ChannelCredentials credentials(TestCa ca, String name) throws IOException {
+        PemFiles files = ca.pemFiles(name);
         return TlsChannelCredentials.newBuilder()
-                .trustManager(authority.caCerts().toFile())
+                .trustManager(ca.caCerts().toFile())
                 .keyManager(files.certificate().toFile(), files.key().toFile())
                 .build();
     }
 
-    private TestServer start(TestServer.Setup setup) throws IOException {
+    private TestServer startServer(TestServer.Builder setup) throws IOException {
         TestServer server = setup.start();
-        opened.push(server);
+        resources.push(server);
         OtlpGrpcServer grpc = server.serveOtlp();
-        opened.push(grpc);
+        resources.push(grpc);
         port = grpc.port();
         return server;
     }
 
-    private MetricsServiceGrpc.MetricsServiceBlockingStub stub(ChannelCredentials credentials) {
+    private MetricsServiceGrpc.MetricsServiceBlockingStub newStub(ChannelCredentials credentials) {
         ManagedChannel channel =
                 Grpc.newChannelBuilderForAddress("localhost", port, credentials).build();
-        opened.push(channel::shutdownNow);
+        resources.push(channel::shutdownNow);
         return MetricsServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
-    private static MetricsServiceGrpc.MetricsServiceBlockingStub as(
+    private static MetricsServiceGrpc.MetricsServiceBlockingStub withBasicAuth(
             String login, MetricsServiceGrpc.MetricsServiceBlockingStub stub) {
         Metadata headers = new Metadata();
         headers.put(

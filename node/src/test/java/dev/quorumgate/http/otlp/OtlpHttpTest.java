@@ -4,7 +4,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
@@ -12,7 +12,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,7 +23,7 @@ import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.gateway.rules.IneffectiveSettings;
 import dev.quorumgate.http.Bytes;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.apply.TestRules;
@@ -50,7 +50,7 @@ class OtlpHttpTest {
     private static final String JSON = "Content-Type: application/json";
     private static final String ROWS = "rows_total{instance=\"\",job=\"etl\"} ";
 
-    private final JobScene scene = new JobScene(TestServer.with());
+    private final JobFixture scene = new JobFixture(TestServer.builder());
     private final TestServer server = scene.server;
 
     OtlpHttpTest() throws IOException {}
@@ -61,17 +61,17 @@ class OtlpHttpTest {
     }
 
     @Test
-    void bothPathsTakeBothEncodingsWithAndWithoutGzip() throws IOException {
+    void acceptsGzippedProtobufAndJsonOnBothPaths() throws IOException {
         int processes = 0;
         for (String path : List.of("/v1/metrics", "/api/v1/otlp/v1/metrics")) {
-            Reply binary = server.ask(
+            Reply binary = server.request(
                     "POST",
                     path,
-                    Bytes.gzip(rows("p" + ++processes, 1).toByteArray()),
+                    Bytes.gzip(rowsCounterExport("p" + ++processes, 1).toByteArray()),
                     PROTOBUF,
                     "Content-Encoding: gzip");
             Reply json =
-                    server.post(path, JsonFormat.printer().print(rows("p" + ++processes, 1)), JSON + "; charset=utf-8");
+                    server.post(path, JsonFormat.printer().print(rowsCounterExport("p" + ++processes, 1)), JSON + "; charset=utf-8");
 
             assertThat(List.of(binary.status(), binary.header("Content-Type"), binary.text()))
                     .containsExactly(200, "application/x-protobuf", "");
@@ -79,72 +79,72 @@ class OtlpHttpTest {
                     .containsExactly(200, "application/json", "{}");
         }
 
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 4);
-        assertThat(scene.samples("push_time_seconds")).hasSize(1);
-        assertThat(scene.samples("quorumgate_otlp_points_total{result=\"accepted"))
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 4);
+        assertThat(scene.scrapeSamples("push_time_seconds")).hasSize(1);
+        assertThat(scene.scrapeSamples("quorumgate_otlp_points_total{result=\"accepted"))
                 .singleElement()
                 .asString()
                 .endsWith(" 4");
     }
 
     @Test
-    void anEmptyExportSucceedsAndStoresNothing() throws IOException {
+    void emptyExportSucceedsAndStoresNothing() throws IOException {
         assertThat(server.post("/v1/metrics", "{}", JSON).status()).isEqualTo(200);
         assertThat(export(ofProcess("a")).getErrorMessage()).isEmpty();
         assertThat(server.log.commands()).isEmpty();
     }
 
     @Test
-    void aRuleCombinesTheLevelsOfProcesses() throws IOException {
-        server.rules("rules: [{match: '{}', aggregate: true, gauges: {peak: max, '*': sum}}]");
+    void ruleAggregatesGaugesAcrossProcesses() throws IOException {
+        server.applyRules("rules: [{match: '{}', aggregate: true, gauges: {peak: max, '*': sum}}]");
         for (int value : List.of(5, 3)) {
             export(ofProcess(
                     "p" + value,
                     gauge("g", value),
                     gauge("peak", value),
-                    upDown("u", CUMULATIVE, value),
-                    upDown("w", DELTA, -value)));
+                    upDownCounter("u", CUMULATIVE, value),
+                    upDownCounter("w", DELTA, -value)));
         }
 
-        assertThat(Stream.of("g{", "peak{", "u{", "w{").map(this::valueOf)).containsExactly("8", "5", "8", "-8");
+        assertThat(Stream.of("g{", "peak{", "u{", "w{").map(this::scrapeValue)).containsExactly("8", "5", "8", "-8");
     }
 
     @Test
-    void aRepeatedDeltaCountsOnceWhereverItCanBeRecognized() throws IOException {
+    void retriedDeltaCountsOnceIfIdentifiable() throws IOException {
         ExportMetricsServiceRequest named = ofProcess("a", counter("named", DELTA, 1));
-        ExportMetricsServiceRequest fine =
+        ExportMetricsServiceRequest highResolution =
                 request(resource("", counter("fine", DELTA, point(1, "").setTimeUnixNano(TIME + 1000))));
         ExportMetricsServiceRequest ambiguous = request(resource("", counter("ambiguous", DELTA, 1)));
         for (String key : List.of("1", "1", "2", "", "")) {
-            assertThat(hintFor(named, "Idempotency-Key: " + key)).isEmpty();
-            assertThat(hintFor(fine, "Idempotency-Key: " + key)).isEmpty();
+            assertThat(exportAndReadHint(named, "Idempotency-Key: " + key)).isEmpty();
+            assertThat(exportAndReadHint(highResolution, "Idempotency-Key: " + key)).isEmpty();
             // Only a repeated export without the original key causes a warning about the total.
-            assertThat(hintFor(ambiguous, "Idempotency-Key: " + key).contains("service.instance.id"))
+            assertThat(exportAndReadHint(ambiguous, "Idempotency-Key: " + key).contains("service.instance.id"))
                     .isEqualTo(!key.equals("1"));
         }
         server.log
                 .append(server.log.commands().get(server.log.commands().size() - 1))
                 .join(); // retry, as after an election
 
-        assertThat(Stream.of("named", "fine", "ambiguous").map(this::valueOf)).containsExactly("1", "1", "4");
+        assertThat(Stream.of("named", "fine", "ambiguous").map(this::scrapeValue)).containsExactly("1", "1", "4");
     }
 
     @Test
-    void aWarningIsAHintAndAppearsOnTheJobPage() throws IOException {
-        assertThat(hintFor(ofProcess("a", histogram("h", DELTA, buckets(List.of(1.0), List.of(1))))))
+    void warningAppearsInHintHeaderAndOnJobPage() throws IOException {
+        assertThat(exportAndReadHint(ofProcess("a", histogram("h", DELTA, histogramPoint(List.of(1.0), List.of(1))))))
                 .isEmpty();
 
-        assertThat(hintFor(ofProcess("b", histogram("h", DELTA, buckets(List.of(2.0), List.of(1))))))
+        assertThat(exportAndReadHint(ofProcess("b", histogram("h", DELTA, histogramPoint(List.of(2.0), List.of(1))))))
                 .startsWith("h: the total has buckets")
                 .endsWith("the same buckets");
         assertThat(server.get("/job?name=etl").text()).contains("the total has buckets");
     }
 
     @Test
-    void badMetricsAreAPartialSuccessThatMakesTheJobFailUntilAGoodExport() throws IOException {
+    void partialSuccessFailsJobUntilNextValidExport() throws IOException {
         server.put("/metrics/job/other", "# TYPE taken counter\ntaken 1\n");
         export(ofProcess(
-                "a", histogram("h", DELTA, buckets(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
+                "a", histogram("h", DELTA, histogramPoint(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
 
         ExportMetricsPartialSuccess partial = export(ofProcess(
                 "b",
@@ -153,101 +153,101 @@ class OtlpHttpTest {
                 histogram(
                         "h",
                         DELTA,
-                        buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=old")),
-                        buckets(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=new")))));
+                        histogramPoint(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=old")),
+                        histogramPoint(List.of(2.0), List.of(1)).addAllAttributes(attributes("k=new")))));
 
         assertThat(partial.getRejectedDataPoints()).isEqualTo(2);
         assertThat(partial.getErrorMessage())
                 .contains("\"rows\" is a counter", "taken", "warning: h: the total has buckets");
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 2);
-        assertThat(scene.samples("h_count")).hasSize(2);
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 2);
+        assertThat(scene.scrapeSamples("h_count")).hasSize(2);
         assertThat(server.refusals.entries())
                 .singleElement()
                 .matches(refused ->
                         refused.job().equals("etl") && refused.reason().startsWith("2 points"));
-        assertThat(scene.states().get(0)).startsWith("etl failing, refused: 1 point was not stored");
+        assertThat(scene.jobStates().get(0)).startsWith("etl failing, refused: 1 point was not stored");
 
-        export(rows("c", 1));
-        assertThat(scene.states()).contains("etl new");
+        export(rowsCounterExport("c", 1));
+        assertThat(scene.jobStates()).contains("etl new");
     }
 
     @Test
-    void aJobWhosePointsAreAllRefusedIsFailingWithoutAGroup() throws IOException {
+    void fullyRejectedExportFailsJobWithoutCreatingGroup() throws IOException {
         Metric.Builder metric = counter("c", DELTA, -1);
         String reason = "not negative";
 
         assertThat(export(ofProcess("a", metric)).getErrorMessage()).contains(reason);
-        assertThat(scene.states())
+        assertThat(scene.jobStates())
                 .singleElement()
                 .asString()
                 .startsWith("etl failing")
                 .contains(reason);
-        assertThat(scene.samples("push_time_seconds")).isEmpty();
+        assertThat(scene.scrapeSamples("push_time_seconds")).isEmpty();
     }
 
     @Test
-    void aLimitRefusesOnlyNewSeriesAndTheNextExportMakesUpForThem() throws IOException {
-        server.rules("rules: [{match: '{}', max_series: 1}]");
-        export(rows("a", 1));
-        ExportMetricsServiceRequest two = ofProcess("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
+    void seriesLimitRejectsOnlyNewSeriesAndLaterExportCatchesUp() throws IOException {
+        server.applyRules("rules: [{match: '{}', max_series: 1}]");
+        export(rowsCounterExport("a", 1));
+        ExportMetricsServiceRequest twoSeries = ofProcess("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
 
-        assertThat(export(two).getRejectedDataPoints()).isOne();
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 3);
+        assertThat(export(twoSeries).getRejectedDataPoints()).isOne();
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 3);
 
-        server.rules("rules: []");
-        assertThat(export(two).getRejectedDataPoints()).isZero();
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 3, "rows_total{instance=\"\",job=\"etl\",k=\"v\"} 4");
+        server.applyRules("rules: []");
+        assertThat(export(twoSeries).getRejectedDataPoints()).isZero();
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 3, "rows_total{instance=\"\",job=\"etl\",k=\"v\"} 4");
     }
 
     @Test
-    void rulesAddGroupingLabelsAndDropOthersWithoutCountingAnythingTwice() throws IOException {
+    void changingLabelRulesDoesNotDoubleCount() throws IOException {
         String process = "service.name=etl service.instance.id=a deployment.environment.name=prod";
         export(request(resource(process, counter("rows", CUMULATIVE, point(1, "session.id=1")))));
         Command stale = server.log.commands().get(0);
-        server.rules(
+        server.applyRules(
                 "rules: [{match: '{job=\"etl\"}', resource_labels: [deployment.environment.name, absent], aggregate: true, drop_labels: session_id}]");
 
         export(request(
                 resource(process, counter("rows", CUMULATIVE, point(3, "session.id=1"), point(4, "session.id=2")))));
 
-        assertThat(scene.samples("rows"))
+        assertThat(scene.scrapeSamples("rows"))
                 .containsExactlyInAnyOrder(
                         "rows_total{instance=\"\",job=\"etl\",session_id=\"1\"} 1",
                         "rows_total{deployment_environment_name=\"prod\",instance=\"\",job=\"etl\"} 6");
-        assertThat(server.log.append(stale).join()).isInstanceOf(Outcome.Outdated.class);
+        assertThat(server.log.append(stale).join()).isInstanceOf(Outcome.RulesOutdated.class);
     }
 
     @Test
-    void aRuleThatCannotApplyToExportsGetsAWarning() {
+    void warnsAboutRuleThatCannotApplyToExports() {
         Rules rules = TestRules.set(
                         "rules: [{match: 'env=\"a\"', resource_labels: env, aggregate: true, drop_labels: session.id}]")
                 .rules();
 
-        assertThat(IneffectiveSettings.of(rules, StateView.EMPTY))
+        assertThat(IneffectiveSettings.findWarnings(rules, StateView.EMPTY))
                 .anyMatch(warning -> warning.contains("match only the job"))
                 .anyMatch(warning -> warning.contains("session_id"));
     }
 
     @Test
-    void theHostOfAProcessIsAKnownRunLabel() throws IOException {
-        export(rows("a", 5));
+    void hostNameIsValidRunLabelForExports() throws IOException {
+        export(rowsCounterExport("a", 5));
         Rules rules = TestRules.set("rules: [{match: '{}', run_labels: [host_name, host.name]}]")
                 .rules();
 
-        assertThat(IneffectiveSettings.of(rules, server.log.latest()))
+        assertThat(IneffectiveSettings.findWarnings(rules, server.log.latestView()))
                 .singleElement()
                 .asString()
                 .contains("names the label \"host.name\"", "did you mean \"host_name\"?");
     }
 
     @Test
-    void afterADeletionOnlyNewGainsCountAndAnUndoAddsTheOldOnes() throws IOException {
-        export(rows("a", 5));
+    void deletionResetsTotalAndUndoAddsOldValueBack() throws IOException {
+        export(rowsCounterExport("a", 5));
         JsonNode deleted = new ObjectMapper()
                 .readTree(
                         server.delete("/api/v2/series/job/etl?match=rows_total").text());
-        export(rows("a", 7));
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 2);
+        export(rowsCounterExport("a", 7));
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 2);
 
         assertThat(server.post(
                                 "/api/v2/trash/restore?deletion="
@@ -255,46 +255,46 @@ class OtlpHttpTest {
                                 "")
                         .status())
                 .isEqualTo(200);
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 7);
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 7);
 
         server.delete("/metrics/job/etl");
-        export(rows("a", 8));
-        assertThat(scene.samples("rows")).containsExactly(ROWS + 1);
+        export(rowsCounterExport("a", 8));
+        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 1);
     }
 
     @Test
-    void aConditionJudgesTheValuesOfAProcessAndNotTheTotal() throws IOException {
-        server.rules("rules: [{match: '{}', failed_when: 'rows_total > 3'}]");
-        export(rows("a", 5));
-        export(rows("a", 5));
-        assertThat(scene.states().get(0)).startsWith("etl failing, condition");
+    void failureConditionUsesProcessValuesInsteadOfTotal() throws IOException {
+        server.applyRules("rules: [{match: '{}', failed_when: 'rows_total > 3'}]");
+        export(rowsCounterExport("a", 5));
+        export(rowsCounterExport("a", 5));
+        assertThat(scene.jobStates().get(0)).startsWith("etl failing, condition");
 
-        scene.ago("-1H");
-        export(rows("b", 1));
-        assertThat(scene.states()).containsExactly("etl new");
+        scene.backdate("-1H");
+        export(rowsCounterExport("b", 1));
+        assertThat(scene.jobStates()).containsExactly("etl new");
     }
 
     @Test
-    void eachResourceNeedsTheRightToPush() throws IOException {
-        server.rules("access: [{user: '*', match: '{job=\"etl\"}', may: push}, {user: '*', may: scrape}]");
-        var foreign = resource("service.name=other", gauge("g", 1));
+    void checksPushPermissionPerResource() throws IOException {
+        server.applyRules("access: [{user: '*', match: '{job=\"etl\"}', may: push}, {user: '*', may: scrape}]");
+        var forbidden = resource("service.name=other", gauge("g", 1));
 
-        assertThat(export(request(rows("a", 1).getResourceMetrics(0), foreign)).getRejectedDataPoints())
+        assertThat(export(request(rowsCounterExport("a", 1).getResourceMetrics(0), forbidden)).getRejectedDataPoints())
                 .isOne();
-        assertThat(send(request(foreign)).status()).isEqualTo(403);
-        assertThat(scene.states()).containsExactly("etl new");
+        assertThat(send(request(forbidden)).status()).isEqualTo(403);
+        assertThat(scene.jobStates()).containsExactly("etl new");
     }
 
     @Test
-    void aTemporaryFailureHasAStatusThatSdksRetry() throws IOException {
+    void returnsRetryableStatusForTemporaryFailure() throws IOException {
         server.log.failAppends(new StoreFullException("the disk is full"));
-        Reply full = send(rows("a", 1));
+        Reply full = send(rowsCounterExport("a", 1));
         server.log.failAppends(new OutcomeUnknownException("the leader is gone"));
 
         assertThat(full.status()).isEqualTo(503);
         assertThat(full.header("Retry-After")).isEqualTo("1");
         assertThat(Status.parseFrom(full.body()).getMessage()).contains("the disk is full");
-        assertThat(send(rows("a", 1)).status()).isEqualTo(504);
+        assertThat(send(rowsCounterExport("a", 1)).status()).isEqualTo(504);
     }
 
     @ParameterizedTest
@@ -308,17 +308,17 @@ class OtlpHttpTest {
             /                           | application/json | 405 | an OTLP export is a POST to /v1/metrics
             /v1/metrics/v1/metrics      | application/json | 404 | an OTLP export is a POST to /v1/metrics
             """)
-    void aMistakeIsExplained(String path, String type, int status, String text) throws IOException {
+    void explainsWrongPathContentTypeOrBody(String path, String type, int status, String message) throws IOException {
         Reply reply = server.post(path, "1", "Content-Type: " + type);
 
         assertThat(reply.status()).isEqualTo(status);
-        assertThat(reply.text()).contains(text);
+        assertThat(reply.text()).contains(message);
         assertThat(server.refusals.entries()).hasSize(status == 404 || status == 405 ? 0 : 1);
     }
 
     @Test
-    void aBodyIsLimitedAfterItsDecompression() throws IOException {
-        assertThat(server.ask(
+    void bodyLimitAppliesAfterDecompression() throws IOException {
+        assertThat(server.request(
                                 "POST",
                                 "/v1/metrics",
                                 Bytes.gzip(new byte[TestServer.BODY_BYTES_MAX + 1]),
@@ -328,20 +328,20 @@ class OtlpHttpTest {
                 .isEqualTo(413);
     }
 
-    private static ExportMetricsServiceRequest rows(String instance, int value) {
+    private static ExportMetricsServiceRequest rowsCounterExport(String instance, int value) {
         return ofProcess(instance, counter("rows", CUMULATIVE, value));
     }
 
-    private String valueOf(String prefix) {
+    private String scrapeValue(String prefix) {
         try {
-            return scene.samples(prefix).get(0).replaceFirst(".* ", "");
+            return scene.scrapeSamples(prefix).get(0).replaceFirst(".* ", "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private Reply send(ExportMetricsServiceRequest request, String... headers) throws IOException {
-        return server.ask(
+        return server.request(
                 "POST",
                 "/v1/metrics",
                 request.toByteArray(),
@@ -356,7 +356,7 @@ class OtlpHttpTest {
     }
 
     /** Sends an export that must succeed completely, and returns its hint header, or an empty string. */
-    private String hintFor(ExportMetricsServiceRequest request, String... headers) throws IOException {
+    private String exportAndReadHint(ExportMetricsServiceRequest request, String... headers) throws IOException {
         Reply reply = send(request, headers);
         assertThat(reply.status()).as(reply.toString()).isEqualTo(200);
         assertThat(ExportMetricsServiceResponse.parseFrom(reply.body()).hasPartialSuccess())

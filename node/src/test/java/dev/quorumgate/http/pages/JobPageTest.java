@@ -2,7 +2,7 @@ package dev.quorumgate.http.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -27,12 +27,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  * commands that work when copied.
  */
 class JobPageTest {
-    private JobScene scene;
+    private JobFixture scene;
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
         server = scene.server;
     }
 
@@ -42,12 +42,12 @@ class JobPageTest {
     }
 
     @Test
-    void explainsTheStateAndShowsTheRunsOfEachCheck() throws IOException {
-        scene.ago("9M").get("/ping/job/a/env/prod/start?expected_every=1d&grace=2h");
-        scene.ago("4M").post("/ping/job/a/env/prod/3?host=%3Cb%3Edb", "<b>disk full");
-        scene.ago("1M").get("/ping/job/a/env/test/0");
+    void explainsJobStateAndShowsRunsPerCheck() throws IOException {
+        scene.backdate("9M").get("/ping/job/a/env/prod/start?expected_every=1d&grace=2h");
+        scene.backdate("4M").post("/ping/job/a/env/prod/3?host=%3Cb%3Edb", "<b>disk full");
+        scene.backdate("1M").get("/ping/job/a/env/test/0");
 
-        assertThat(page("a"))
+        assertThat(fetchJobPage("a"))
                 .contains(
                         "until a ping reports a success",
                         "2 checks",
@@ -56,41 +56,41 @@ class JobPageTest {
                         "groups?q=job%3Da")
                 .containsSubsequence("Cause", "&lt;b&gt;db", "5 min", "exit code 3", "&lt;b&gt;disk full")
                 .doesNotContain("<b>");
-        assertThat(page("a&check=" + encoded("{env=\"test\",job=\"a\"}")))
+        assertThat(fetchJobPage("a&check=" + urlEncode("{env=\"test\",job=\"a\"}")))
                 .contains("Runs of env=test", "/ping/job/a/env/test/$code")
                 .doesNotContain("disk full");
         assertThat(server.get("/groups?q=job%3D%22a%22").text()).contains("href=\"job?name=a\"");
 
-        String known = "If-None-Match: " + server.get("/job?name=a").header("ETag");
-        assertThat(server.get("/job?name=a", known).status()).isEqualTo(304);
+        String ifNoneMatch = "If-None-Match: " + server.get("/job?name=a").header("ETag");
+        assertThat(server.get("/job?name=a", ifNoneMatch).status()).isEqualTo(304);
         server.get("/ping/job/a/env/prod/0");
-        assertThat(server.get("/job?name=a", known).status()).isEqualTo(200);
+        assertThat(server.get("/job?name=a", ifNoneMatch).status()).isEqualTo(200);
     }
 
     @Test
-    void marksSilentAndFlakyChecksAndCountsThoseLeftOut() throws IOException {
-        scene.ago("9H").rules("rules: [{match: '{}', expected_every: 1h}]");
+    void flagsInactiveAndFlakyChecksAndShowsTotalCount() throws IOException {
+        scene.backdate("9H").applyRules("rules: [{match: '{}', expected_every: 1h}]");
         for (int i = 7; i >= 0; i--) {
-            scene.ago(i + "H").get("/ping/job/a/instance/flaky/" + i % 2);
+            scene.backdate(i + "H").get("/ping/job/a/instance/flaky/" + i % 2);
             server.get("/ping/job/a/instance/" + (i > 4 ? "silent" : "good") + "/0");
         }
-        assertThat(page("a")).contains(">silent</span>", ">flaky</span>", "rules#rule-1", "by default");
+        assertThat(fetchJobPage("a")).contains(">silent</span>", ">flaky</span>", "rules#rule-1", "by default");
 
         for (int i = 0; i < 100; i++) {
             server.get("/ping/job/a/instance/web-" + i + "/0");
         }
-        assertThat(page("a")).contains("103 checks", "1–50 of 103", ">silent</span>");
+        assertThat(fetchJobPage("a")).contains("103 checks", "1–50 of 103", ">silent</span>");
     }
 
     @Test
-    void marksALearnedIntervalAndOffersItsScheduleOnce() throws IOException {
+    void flagsLearnedIntervalAndSuggestsScheduleOnce() throws IOException {
         for (int hours = 12; hours > 3; hours--) {
-            scene.ago(hours + "H").get("/ping/job/a/instance/x/0");
+            scene.backdate(hours + "H").get("/ping/job/a/instance/x/0");
             server.get("/ping/job/a/instance/y/0");
         }
 
         assertThat(server.get("/").text()).contains(">learned</span>");
-        assertThat(page("a"))
+        assertThat(fetchJobPage("a"))
                 .containsOnlyOnce("?expected_every=1h")
                 .contains("learned from its runs", "- match: '{instance=\"x\"", "- match: '{instance=\"y\"");
     }
@@ -103,9 +103,9 @@ class JobPageTest {
             run/123e4567-e89b-12d3-a456-426614174000/0 | run/ID/7
             instance/agent/0?run_labels=instance       | 7?host=HOST
             """)
-    void thePingLineSendsAndKeepsTheExitCodeInAShell(String pinged, String sent) throws Exception {
-        server.get("/ping/job/a/" + pinged);
-        String line = all(">([^>]*curl -[^<]*)<", page("a")).get(0);
+    void copiedPingCommandReportsAndPreservesExitCode(String pingPath, String expectedPath) throws Exception {
+        server.get("/ping/job/a/" + pingPath);
+        String line = findMatches(">([^>]*curl -[^<]*)<", fetchJobPage("a")).get(0);
 
         Process shell = new ProcessBuilder(
                         "bash",
@@ -115,13 +115,13 @@ class JobPageTest {
 
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("-m 10")
-                .endsWith("/ping/job/a/" + sent + "\n");
+                .endsWith("/ping/job/a/" + expectedPath + "\n");
         assertThat(shell.waitFor()).as("the exit code after curl has failed").isEqualTo(7);
     }
 
     @Test
-    void findsAllJobsOfATeam() throws IOException {
-        server.rules("""
+    void searchFindsAllJobsOfTeam() throws IOException {
+        server.applyRules("""
                 rules:
                   - {match: '{job="ruled"}', labels: {team: data}}
                   - {match: '{job="awaited",team="data"}', expected_every: 1d}
@@ -135,122 +135,122 @@ class JobPageTest {
         server.put("/metrics/job/refused/team/data", "m x\n");
 
         for (String search : List.of("team=data", "DATA", "team=~d.*")) {
-            assertThat(listed(encoded(search)))
+            assertThat(searchJobs(urlEncode(search)))
                     .containsExactlyInAnyOrder("ruled", "awaited", "stored", "gone", "refused");
-            assertThat(scene.get("jobs?search=" + encoded(search)).get("jobs")).hasSize(5);
+            assertThat(scene.getJson("jobs?search=" + urlEncode(search)).get("jobs")).hasSize(5);
         }
-        assertThat(listed("team!=data")).containsExactly("foreign");
-        assertThat(listed("data&state=failing")).containsExactly("refused");
+        assertThat(searchJobs("team!=data")).containsExactly("foreign");
+        assertThat(searchJobs("data&state=failing")).containsExactly("refused");
         assertThat(server.get("/?q=data").text()).contains("./?q=data&amp;state=ok", "href=\"groups?q=data\"");
         assertThat(server.get("/?q=nobody").text()).contains("No jobs match");
     }
 
     @Test
-    void showsAndOffersOnlyWhatTheUserMay() throws IOException {
+    void showsOnlyPermittedChecksAndActions() throws IOException {
         for (String group : List.of("a/env/prod", "a/env/test", "a/env/secret", "b/env/secret")) {
             server.get("/ping/job/" + group + "/0");
         }
-        server.rules("""
+        server.applyRules("""
                 rules: [{match: '{job="a",env="secret"}', expected_every: 1d}]
                 access:
                   - {user: '*', match: '{env="prod"}', may: [scrape]}
                   - {user: '*', match: '{env="test"}', may: [scrape, delete]}
                 """);
 
-        assertThat(page("a"))
+        assertThat(fetchJobPage("a"))
                 .containsOnlyOnce("data-retire")
                 .contains("Retire env=test")
                 .doesNotContain("secret");
-        assertThat(listed("secret")).isEmpty();
-        assertThat(page("b")).contains("No such job", "trash?q=job%3Db");
+        assertThat(searchJobs("secret")).isEmpty();
+        assertThat(fetchJobPage("b")).contains("No such job", "trash?q=job%3Db");
         for (String path : List.of("/job", "/job?name=b", "/job?name=%00")) {
             assertThat(server.get(path).status()).isEqualTo(404);
         }
     }
 
     @Test
-    void listsEachReportOfEachHost() throws IOException {
+    void runsTableListsEveryRunOfEveryHost() throws IOException {
         for (int night = 9; night >= 0; night--) {
-            scene.ago(24 * night + "H2M").get("/ping/job/a/instance/x/0");
-            scene.ago(24 * night + "H1M").get("/ping/job/a/instance/y/0");
+            scene.backdate(24 * night + "H2M").get("/ping/job/a/instance/x/0");
+            scene.backdate(24 * night + "H1M").get("/ping/job/a/instance/y/0");
             server.put("/metrics/job/pushing", "m 1\n");
         }
 
-        assertThat(log("a")).isEqualTo("ok instance=y;ok instance=x;".repeat(10));
-        assertThat(page("a")).contains("<small>20 ok");
-        assertThat(log("pushing")).isEqualTo("ok ;".repeat(10));
+        assertThat(fetchRunsTable("a")).isEqualTo("ok instance=y;ok instance=x;".repeat(10));
+        assertThat(fetchJobPage("a")).contains("<small>20 ok");
+        assertThat(fetchRunsTable("pushing")).isEqualTo("ok ;".repeat(10));
     }
 
     @Test
-    void collapsesMissedRunsUntilTheirCheckRunsAgain() throws IOException {
+    void collapsesConsecutiveMissedRunsOfCheck() throws IOException {
         String runsOfX = "0000__0____";
         for (int night = 0; night < runsOfX.length(); night++) {
-            scene.ago((24 * (runsOfX.length() - night) - 12) + "H");
+            scene.backdate((24 * (runsOfX.length() - night) - 12) + "H");
             server.get("/ping/job/a/instance/y/" + (night == 6 || night == 8 ? 1 : 0) + "?expected_every=1d&grace=1h");
             if (runsOfX.charAt(night) == '0') {
                 server.get("/ping/job/a/instance/x/0?expected_every=1d&grace=1h");
             }
         }
-        String ofX = "missed instance=x;ok instance=x;missed instance=x;" + "ok instance=x;".repeat(4);
-        String chosen = "a&check=" + encoded("{instance=\"x\",job=\"a\"}");
+        String expectedRunsOfX = "missed instance=x;ok instance=x;missed instance=x;" + "ok instance=x;".repeat(4);
+        String checkQuery = "a&check=" + urlEncode("{instance=\"x\",job=\"a\"}");
 
-        assertThat(log("a").replaceAll("\\w+ instance=y;", "")).isEqualTo(ofX);
-        assertThat(page("a")).contains("At least 3 runs since");
-        assertThat(log(chosen)).isEqualTo(ofX.replace("missed instance=x", "missed "));
-        assertThat(page(chosen)).containsSubsequence(">4 runs since", ">2 runs since");
+        assertThat(fetchRunsTable("a").replaceAll("\\w+ instance=y;", "")).isEqualTo(expectedRunsOfX);
+        assertThat(fetchJobPage("a")).contains("At least 3 runs since");
+        assertThat(fetchRunsTable(checkQuery)).isEqualTo(expectedRunsOfX.replace("missed instance=x", "missed "));
+        assertThat(fetchJobPage(checkQuery)).containsSubsequence(">4 runs since", ">2 runs since");
     }
 
     @Test
-    void saysThatASeriesIsLongerThanTheStrip() throws IOException {
-        scene.ago("100H").get("/ping/job/a/0?expected_every=1h");
+    void showsLowerBoundWhenMissedRunsExceedTimeline() throws IOException {
+        scene.backdate("100H").get("/ping/job/a/0?expected_every=1h");
 
-        assertThat(log("a")).isEqualTo("missed ;ok ;");
-        assertThat(page("a")).contains("At least 20 runs since");
+        assertThat(fetchRunsTable("a")).isEqualTo("missed ;ok ;");
+        assertThat(fetchJobPage("a")).contains("At least 20 runs since");
     }
 
     @Test
-    void listsEachPushWithAnOldLastSuccess() throws IOException {
-        scene.ago("6H").rules("rules: [{match: '{}', expected_every: 1h, last_success: done}]");
+    void listsPushesWithStaleLastSuccessAsFailedRuns() throws IOException {
+        scene.backdate("6H").applyRules("rules: [{match: '{}', expected_every: 1h, last_success: done}]");
         long success = Instant.now().minus(Duration.ofHours(4)).getEpochSecond();
         for (int hours = 4; hours >= 0; hours--) {
-            scene.ago(hours + "H").put("/metrics/job/a", "done " + success + "\n");
+            scene.backdate(hours + "H").put("/metrics/job/a", "done " + success + "\n");
         }
 
-        assertThat(log("a")).isEqualTo("failed ;".repeat(4) + "ok ;");
+        assertThat(fetchRunsTable("a")).isEqualTo("failed ;".repeat(4) + "ok ;");
     }
 
     @Test
-    void pagesThroughAllChecksWithTheSameVerdict() throws IOException {
+    void paginatesChecksWithSameJobStateOnEveryPage() throws IOException {
         for (int i = 0; i <= 300; i++) {
-            scene.ago((400 - i) + "S").get("/ping/job/a/env/prod/instance/web-" + i + (i == 300 ? "/3" : "/0"));
+            scene.backdate((400 - i) + "S").get("/ping/job/a/env/prod/instance/web-" + i + (i == 300 ? "/3" : "/0"));
         }
-        String retire = "data-retire=\"([^\"]*check=[^\"]*)";
+        String retirePattern = "data-retire=\"([^\"]*check=[^\"]*)";
         List<String> links = new ArrayList<>();
         for (int offset = 0; offset <= 300; offset += 50) {
-            String page = page("a&offset=" + offset);
+            String page = fetchJobPage("a&offset=" + offset);
             assertThat(page)
                     .contains("verdict failing", "<strong>instance=web-300:", "Shared labels")
                     .doesNotContain("env=prod");
-            links.addAll(all(retire, page));
+            links.addAll(findMatches(retirePattern, page));
         }
 
         assertThat(links).hasSize(301).doesNotHaveDuplicates();
-        String chosen = page("a&offset=50&check=" + encoded("{env=\"prod\",instance=\"web-1\",job=\"a\"}"));
-        assertThat(chosen).contains("Runs of instance=web-1 ", "%7D&amp;offset=50", "%7D&amp;offset=100");
-        assertThat(all(retire, chosen)).isEqualTo(links.subList(50, 100));
+        String checkPage = fetchJobPage("a&offset=50&check=" + urlEncode("{env=\"prod\",instance=\"web-1\",job=\"a\"}"));
+        assertThat(checkPage).contains("Runs of instance=web-1 ", "%7D&amp;offset=50", "%7D&amp;offset=100");
+        assertThat(findMatches(retirePattern, checkPage)).isEqualTo(links.subList(50, 100));
         assertThat(server.post("/" + links.get(300).replace("&amp;", "&"), "").status())
                 .isEqualTo(200);
-        assertThat(page("a&offset=300")).contains("251–300 of 300");
+        assertThat(fetchJobPage("a&offset=300")).contains("251–300 of 300");
         assertThat(server.get("/job?name=a&offset=x").status()).isEqualTo(400);
     }
 
     @Test
-    void copiedLinesHaveCredentialsOnlyWithAuthentication(@TempDir Path directory) throws IOException {
+    void copiedCommandsUseCredentialsOnlyWithAuthentication(@TempDir Path directory) throws IOException {
         Path config = Files.writeString(
                 directory.resolve("web.yml"),
                 "basic_auth_users: {etl: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}\n");
         String user = "Authorization: Basic ZXRsOnNlY3JldA==";
-        try (TestServer secured = TestServer.with().webConfig(config).start().live()) {
+        try (TestServer secured = TestServer.builder().webConfig(config).start().useRealTime()) {
             for (String path : List.of("/", "/job?name=a", "/group?job=a")) {
                 assertThat(secured.get(path, user).text())
                         .contains("curl -K /etc/quorumgate.curl -fsS", "user = NAME:PASSWORD");
@@ -262,12 +262,12 @@ class JobPageTest {
     }
 
     @Test
-    void theListShowsTheTeamsThatTheUserMaySee() throws IOException {
+    void jobListShowsOnlyPermittedTeams() throws IOException {
         for (String group : List.of("ruled/team/web/0", "a/team/%3Cb%3E/1", "a/team/secret/1", "none/0")) {
             server.get("/ping/job/" + group);
         }
         server.put("/metrics/job/refused/team/ml", "m x\n");
-        server.rules("""
+        server.applyRules("""
                 rules:
                   - {match: '{job="ruled"}', labels: {team: data}}
                   - {match: '{job="awaited",team="ops"}', expected_every: 1d}
@@ -276,26 +276,26 @@ class JobPageTest {
                 """);
         String list = server.get("/").text();
 
-        assertThat(all(">team </span>([^<]*)", list)).containsExactlyInAnyOrder("data", "&lt;b&gt;", "ops", "ml");
+        assertThat(findMatches(">team </span>([^<]*)", list)).containsExactlyInAnyOrder("data", "&lt;b&gt;", "ops", "ml");
         assertThat(list).contains("exit code 1").doesNotContain("Run failed", "secret");
     }
 
     /** Returns the result and the host of each row in the runs table. */
-    private String log(String name) throws IOException {
-        return all("class=\"result-\\w+\">(\\w+</td>\\s*<td[^<]*)", page(name)).stream()
+    private String fetchRunsTable(String name) throws IOException {
+        return findMatches("class=\"result-\\w+\">(\\w+</td>\\s*<td[^<]*)", fetchJobPage(name)).stream()
                 .map(row -> row.replaceAll("(?s)<.*>", " ") + ";")
                 .collect(Collectors.joining());
     }
 
-    private String page(String name) throws IOException {
+    private String fetchJobPage(String name) throws IOException {
         return server.get("/job?name=" + name).text();
     }
 
-    private List<String> listed(String query) throws IOException {
-        return all("class=\"job-name\"[^>]*>([^<]*)", server.get("/?q=" + query).text());
+    private List<String> searchJobs(String query) throws IOException {
+        return findMatches("class=\"job-name\"[^>]*>([^<]*)", server.get("/?q=" + query).text());
     }
 
-    private static List<String> all(String pattern, String page) {
+    private static List<String> findMatches(String pattern, String page) {
         return Pattern.compile(pattern)
                 .matcher(page)
                 .results()
@@ -303,7 +303,7 @@ class JobPageTest {
                 .toList();
     }
 
-    private static String encoded(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }

@@ -39,18 +39,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PagesTest extends SharedServer {
     private static final RaftStatus WITHOUT_LEADER =
-            new RaftStatus(RaftStatus.Role.CANDIDATE, Optional.empty(), 8, 41, 40, -1, TestServer.ADDRESSES);
+            new RaftStatus(RaftStatus.Role.CANDIDATE, Optional.empty(), 8, 41, 40, -1, TestServer.RAFT_CONFIGURATION);
 
-    private final Optional<RaftStatus> usual = server.status;
+    private final Optional<RaftStatus> defaultStatus = server.status;
 
     @AfterEach
-    void becomeCurrentAgain() {
-        server.log.healReads();
-        server.status = usual;
+    void resetClusterStatus() {
+        server.log.stopFailingReads();
+        server.status = defaultStatus;
         server.report = SampleReport.of("n1").build();
         server.view = new ClusterView(SampleReport.MEMBERS, Map.of(), Map.of());
         server.pushesRefused = false;
-        server.readiness.ready();
+        server.readiness.markReady();
     }
 
     @Test
@@ -69,7 +69,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void reportsWhyTheLastPushFailedAndItsSource() throws IOException {
+    void showsReasonAndSourceOfLastFailedPush() throws IOException {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\n");
         server.put("/metrics/job/b", "# TYPE m counter\nm 1\n");
 
@@ -96,15 +96,15 @@ class PagesTest extends SharedServer {
         server.put("/metrics/job/etl-b", "m 1\n");
         server.put("/metrics/job/report/zone/us", "m 1\n");
 
-        Reply reply = server.get("/groups?q=" + encoded(search));
+        Reply reply = server.get("/groups?q=" + urlEncode(search));
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.text()).contains("<strong id=\"total\">" + count + "</strong> of 3 groups match");
     }
 
     @Test
-    void showsWhereAMatcherIsInvalidAndKeepsTheInput() throws IOException {
-        Reply reply = server.get("/?q=" + encoded("job="));
+    void showsMatcherErrorPositionAndKeepsInput() throws IOException {
+        Reply reply = server.get("/?q=" + urlEncode("job="));
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text())
@@ -112,26 +112,26 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void pagesForwardAndBack() throws IOException {
+    void paginatesForwardAndBackward() throws IOException {
         for (int i = 0; i < 120; i++) {
             server.put("/metrics/job/j" + (1000 + i), "m 1\n");
         }
 
-        String second = follow(server.get("/?sort=key").text(), "next");
-        String third = follow(second, "next");
+        String second = followLink(server.get("/?sort=key").text(), "next");
+        String third = followLink(second, "next");
 
         assertThat(second)
                 .contains("51–100 of 120", "job=j1050\"", "job=j1099\"")
                 .doesNotContain("job=j1049\"");
         assertThat(third).contains("101–120 of 120").doesNotContain("rel=\"next\"");
-        assertThat(follow(third, "prev")).contains("51–100 of 120", "job=j1050\"");
-        assertThat(follow(second, "prev"))
+        assertThat(followLink(third, "prev")).contains("51–100 of 120", "job=j1050\"");
+        assertThat(followLink(second, "prev"))
                 .contains("1–50 of 120", "job=j1000\"")
                 .doesNotContain("rel=\"prev\"");
     }
 
     @Test
-    void sortsByTheClickedColumn() throws IOException {
+    void listsNewestGroupFirstWithSortLink() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
@@ -142,21 +142,21 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void offersToDeleteWhatASearchFinds() throws IOException {
+    void offersToDeleteSearchResults() throws IOException {
         server.put("/metrics/job/etl-a/zone/etl", "m 1\n");
 
         assertThat(server.get("/groups?q=etl").text())
                 .contains(
                         "data-delete-all=\"api/v2/groups?search=etl&amp;all=true\" data-count=\"1\">Delete this group…");
-        assertThat(server.get("/groups?q=" + encoded("job!=\"\"")).text())
+        assertThat(server.get("/groups?q=" + urlEncode("job!=\"\"")).text())
                 .doesNotContain("data-delete-all")
                 .contains("--web.enable-admin-api");
         assertThat(server.get("/groups").text()).doesNotContain("data-delete-all");
     }
 
     @Test
-    void offersToDeleteEverythingIfEnabled() throws IOException {
-        try (TestServer admin = TestServer.with().adminApi().start()) {
+    void offersToDeleteAllGroupsIfAdminApiIsEnabled() throws IOException {
+        try (TestServer admin = TestServer.builder().enableAdminApi().start()) {
             admin.put("/metrics/job/a", "m 1\n");
 
             assertThat(admin.get("/groups").text())
@@ -173,7 +173,7 @@ class PagesTest extends SharedServer {
                 "</title></textarea><svg/onload=alert(1)>",
                 "emoji \uD83D\uDE80 and \u202E",
             })
-    void showsHostileTextsAsTexts(String hostile) throws IOException {
+    void escapesHtmlInLabelsHelpAndSearch(String hostile) throws IOException {
         String value = Base64.getUrlEncoder().encodeToString(hostile.getBytes(StandardCharsets.UTF_8));
         server.put(
                 "/metrics/job/a/x@base64/" + value,
@@ -183,21 +183,21 @@ class PagesTest extends SharedServer {
         String query =
                 list.replaceFirst("(?s).*href=\"(group\\?[^\"]*)\".*", "$1").replace("&amp;", "&");
         String group = server.get("/" + query).text();
-        String searched =
-                server.get("/groups?q=" + encoded(SearchQuery.quoted(hostile))).text();
+        String searchPage =
+                server.get("/groups?q=" + urlEncode(SearchQuery.quote(hostile))).text();
 
-        for (String page : List.of(list, group, searched)) {
+        for (String page : List.of(list, group, searchPage)) {
             assertThat(page)
                     .doesNotContain("<script>", "<img", "<svg/", "</textarea>")
                     .contains("</html>");
-            assertThat(unescaped(page)).contains("<span class=\"value\">\"" + hostile + "\"</span>");
+            assertThat(unescapeHtml(page)).contains("<span class=\"value\">\"" + hostile + "\"</span>");
         }
-        assertThat(unescaped(group)).contains("<p class=\"help\">" + hostile + "</p>");
-        assertThat(unescaped(searched.replaceFirst("(?s).* type=\"search\" value=\"([^\"]*)\".*", "$1")))
-                .isEqualTo(SearchQuery.quoted(hostile));
+        assertThat(unescapeHtml(group)).contains("<p class=\"help\">" + hostile + "</p>");
+        assertThat(unescapeHtml(searchPage.replaceFirst("(?s).* type=\"search\" value=\"([^\"]*)\".*", "$1")))
+                .isEqualTo(SearchQuery.quote(hostile));
     }
 
-    private static String unescaped(String html) {
+    private static String unescapeHtml(String html) {
         return html.replace("&lt;", "<")
                 .replace("&gt;", ">")
                 .replace("&#34;", "\"")
@@ -207,24 +207,24 @@ class PagesTest extends SharedServer {
 
     @ParameterizedTest
     @ValueSource(strings = {"M\u00fcnchen", "a.b*c", "x\\Ey\\", "q\"{}", "\uD83D\uDE80"})
-    void aLabelLinksToItsGroups(String text) throws IOException {
+    void labelLinksToMatchingGroups(String text) throws IOException {
         String value = Base64.getUrlEncoder().encodeToString(("at " + text + "!").getBytes(StandardCharsets.UTF_8));
         server.put("/metrics/job/a/x@base64/" + value, "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
-        String offered =
+        String labelLink =
                 server.get("/groups").text().replaceFirst("(?s).*<a class=\"label\" href=\"([^\"]*)\".*", "$1");
 
-        assertThat(server.get("/" + unescaped(offered)).text())
+        assertThat(server.get("/" + unescapeHtml(labelLink)).text())
                 .contains("<strong id=\"total\">1</strong> of 2 groups match", "data-count=\"1\"");
     }
 
     @Test
-    void goesBackAPageWhenTheLastOneIsEmpty() throws IOException {
+    void showsPreviousPageWhenLastPageBecomesEmpty() throws IOException {
         for (int i = 0; i < 101; i++) {
             server.put("/metrics/job/j" + (1000 + i), "m 1\n");
         }
-        String third = link(follow(server.get("/?sort=key").text(), "next"), "next");
+        String third = findLink(followLink(server.get("/?sort=key").text(), "next"), "next");
         assertThat(server.get(third).text()).contains("101–101 of 101", "job=j1100\"");
 
         server.delete("/metrics/job/j1100");
@@ -235,7 +235,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void distinguishesSeriesWithALongCommonPrefix() throws IOException {
+    void distinguishesSeriesWithLongCommonPrefix() throws IOException {
         String prefix = "v".repeat(2000);
         server.put("/metrics/job/a", "m{x=\"" + prefix + "a\"} 1\nm{x=\"" + prefix + "b\"} 2\n");
 
@@ -250,7 +250,7 @@ class PagesTest extends SharedServer {
 
     @ParameterizedTest(name = "{0} families of {1} series with {2} buckets, and labels of {3} characters")
     @CsvSource({"1, 1000, 0, 40", "500, 3, 0, 40", "4, 100, 12, 40", "1, 20, 500, 10", "1, 2, 30, 8000"})
-    void staysShortHoweverMuchIsInAGroup(int families, int series, int buckets, int length) throws IOException {
+    void pageOfLargeGroupStaysUnder300Kb(int families, int series, int buckets, int length) throws IOException {
         StringBuilder body = new StringBuilder();
         for (int f = 0; f < families; f++) {
             body.append("# TYPE m").append(f).append(buckets == 0 ? " gauge\n" : " histogram\n");
@@ -266,7 +266,7 @@ class PagesTest extends SharedServer {
                                         .formatted(f, labels));
             }
         }
-        try (TestServer large = TestServer.with().start()) {
+        try (TestServer large = TestServer.builder().start()) {
             assertThat(large.put("/metrics/job/a", body.toString()).status()).isEqualTo(200);
 
             assertThat(large.get("/group?job=a").body().length).isLessThan(300_000);
@@ -274,7 +274,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void aFullPageOfGroupsStaysSmall() throws IOException {
+    void fullGroupListStaysUnder300Kb() throws IOException {
         for (int i = 0; i < 60; i++) {
             String group = "/metrics/job/j" + i + "/instance/" + "i".repeat(60) + "/zone/" + "z".repeat(60) + "/team/"
                     + "t".repeat(60);
@@ -290,7 +290,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void truncatesLongTextsAndCountsTheRest() throws IOException {
+    void truncatesLongLabelAndShowsOmittedLength() throws IOException {
         String label = "v".repeat(10_240);
         server.put("/metrics/job/" + label, "m 1\n");
 
@@ -339,7 +339,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void reportsAnUnknownGroup() throws IOException {
+    void returns404ForUnknownGroup() throws IOException {
         for (String target : List.of("/group?job=a", "/group", "/group?zone=eu", "/group?job=a&job=b")) {
             Reply reply = server.get(target);
             assertThat(reply.status()).as(target).isEqualTo(404);
@@ -348,7 +348,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsAGroupAsTextThatCanBePushedAgain() throws IOException {
+    void servesGroupAsPushableText() throws IOException {
         server.put("/metrics/job/a", "# HELP m some\n# TYPE m gauge\nm{x=\"1\"} 2\n");
 
         Reply reply = server.get("/group.txt?job=a");
@@ -359,7 +359,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsExampleCommandsInAnEmptyStore() throws IOException {
+    void showsExampleCommandsWhenStoreIsEmpty() throws IOException {
         assertThat(server.get("/").text())
                 .contains(
                         "@- http://test/metrics/job/some_job<",
@@ -368,8 +368,8 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsExampleCommandsWithTheRoutePrefix() throws IOException {
-        try (TestServer prefixed = TestServer.with()
+    void exampleCommandsIncludeRoutePrefix() throws IOException {
+        try (TestServer prefixed = TestServer.builder()
                 .externalUrl("https://some.org/pg")
                 .routePrefix("/pg")
                 .start()) {
@@ -384,7 +384,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsLocalDataWithoutAMajorityAndMarksIt() throws IOException {
+    void showsLocalDataWithWarningWithoutQuorum() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.log.failReads(new ReadUnavailableException("n2, n3 do not answer"));
 
@@ -397,33 +397,33 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void failsFastWithoutAKnownLeader() throws IOException {
-        server.log.hold();
+    void doesNotWaitForQuorumWithoutKnownLeader() throws IOException {
+        server.log.holdCommandsAndReads();
         server.status = Optional.of(WITHOUT_LEADER);
 
         String page = server.get("/cluster").text();
 
         assertThat(page).contains("This node has no leader", ">No leader<");
-        assertThat(server.log.heldCount()).isZero();
+        assertThat(server.log.pendingCount()).isZero();
     }
 
     @Test
-    void answersWithoutAConfirmedLeader() throws IOException {
-        server.log.hold();
+    void showsNoticeIfQuorumConfirmationTimesOut() throws IOException {
+        server.log.holdCommandsAndReads();
 
         assertThat(server.get("/").text())
                 .contains("<strong>Not confirmed.</strong> A quorum did not confirm within 1000 ms");
     }
 
     @Test
-    void showsTheStateOfMembersAndSilentOnes() throws IOException {
-        answers(
+    void clusterPageShowsReachableAndUnreachableMembers() throws IOException {
+        setReachableMembers(
                 SampleReport.of("n1"),
                 SampleReport.of("n2")
                         .role(RaftStatus.Role.LEADER)
-                        .follower("n3", 1_234, Duration.ofMillis(4_300))
-                        .waiting(SampleReport.member("n5")),
-                SampleReport.of("n4").role(RaftStatus.Role.NON_VOTER).drained());
+                        .withFollower("n3", 1_234, Duration.ofMillis(4_300))
+                        .withJoiningNode(SampleReport.member("n5")),
+                SampleReport.of("n4").role(RaftStatus.Role.NON_VOTER).markDrained());
 
         String page = server.get("/cluster").text();
 
@@ -434,28 +434,28 @@ class PagesTest extends SharedServer {
                         "Degraded: 2 of 3 members up, n3 unreachable. If another member fails, pushes will fail.",
                         "quorumgate member add n5=n5.host:9191:9192",
                         "Cluster ID <code>c-1</code>");
-        assertThat(row(page, "n1"))
+        assertThat(findMemberRow(page, "n1"))
                 .contains("this node", ">follower<", "ready", ">40<", ">5 GiB<", ">0.1.0<", ">5 min<");
-        assertThat(row(page, "n3")).contains(">unreachable<", "no answer from n3", ">unknown<", ">4 s<");
-        assertThat(row(page, "n4")).contains(">non-voter<", ">drained<", "an operator has drained this node");
+        assertThat(findMemberRow(page, "n3")).contains(">unreachable<", "no answer from n3", ">unknown<", ">4 s<");
+        assertThat(findMemberRow(page, "n4")).contains(">non-voter<", ">drained<", "an operator has drained this node");
     }
 
     @Test
-    void explainsThatNoMajorityConfirmsALeader() throws IOException {
-        answers(SampleReport.of("n1"));
+    void clusterPageReportsNoLeaderWithoutQuorum() throws IOException {
+        setReachableMembers(SampleReport.of("n1"));
         server.log.failReads(new ReadUnavailableException("n2, n3 do not answer"));
 
         assertThat(server.get("/cluster").text()).contains(">No leader<", "No leader: 1 of 3 members up");
     }
 
     @Test
-    void showsAllAlarmsOnTheClusterPageAndItsOwnOnEachPage() throws IOException {
-        answers(
+    void showsAllAlarmsOnClusterPageAndLocalAlarmsEverywhere() throws IOException {
+        setReachableMembers(
                 SampleReport.of("n1"),
                 SampleReport.of("n2")
                         .role(RaftStatus.Role.LEADER)
                         .alarm(Alarm.Kind.NOSPACE, "1 GiB is free")
-                        .refusesPushesBecause("the disk of n2 is nearly full"));
+                        .withPushRejection("the disk of n2 is nearly full"));
 
         String cluster = server.get("/cluster").text();
         server.pushesRefused = true;
@@ -479,9 +479,9 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsThatADrainedNodeIsCurrent() throws IOException {
+    void drainedNodeShowsWhetherPageIsUpToDate() throws IOException {
         server.readiness.setDrained(true);
-        server.report = SampleReport.of("n1").drained().build();
+        server.report = SampleReport.of("n1").markDrained().build();
         try {
             assertThat(server.get("/").text())
                     .contains("Not ready.", "quorumgate undrain. This page is current.", "follower, drained")
@@ -497,7 +497,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void showsTheNodesContentAndState() throws IOException {
+    void statusPageShowsMembershipAndDiskSpace() throws IOException {
         assertThat(server.get("/status").text())
                 .contains(
                         "3 voting members, 1 non-voting",
@@ -507,7 +507,7 @@ class PagesTest extends SharedServer {
     }
 
     /** Sets the cluster view so that only the members with the given reports are reachable. */
-    private void answers(SampleReport... reports) {
+    private void setReachableMembers(SampleReport... reports) {
         server.view = new ClusterView(
                 SampleReport.MEMBERS,
                 Arrays.stream(reports)
@@ -516,12 +516,12 @@ class PagesTest extends SharedServer {
                 Map.of(SampleReport.member("n3").id(), "no answer from n3.host:9192: connection refused"));
     }
 
-    private static String row(String page, String member) {
+    private static String findMemberRow(String page, String member) {
         return page.replaceFirst("(?s).*<tr data-key=\"" + member + "\">(.*?)</tr>.*", "$1");
     }
 
     @Test
-    void allowsTheBrowserOnlyTheNodesOwnFiles() throws IOException {
+    void contentSecurityPolicyAllowsOnlySameOriginResources() throws IOException {
         Reply reply = server.get("/groups");
 
         assertThat(reply.header("Content-Security-Policy"))
@@ -546,8 +546,8 @@ class PagesTest extends SharedServer {
                 "/group?job=a",
                 "/job?name=a"
             })
-    void hasRelativeLinksAlone(String target) throws IOException {
-        try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
+    void usesOnlyRelativeLinks(String target) throws IOException {
+        try (TestServer prefixed = TestServer.builder().routePrefix("/pg").start()) {
             prefixed.put("/pg/metrics/job/a", "m 1\n");
 
             assertThat(prefixed.get("/pg" + target).text())
@@ -557,14 +557,14 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void answers304ToAClientThatHasIt() throws IOException {
+    void returns304ForMatchingEtag() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
-        String tag = server.get("/").header("ETag");
+        String etag = server.get("/").header("ETag");
 
-        assertThat(server.get("/", "If-None-Match: " + tag).status()).isEqualTo(304);
-        assertThat(server.get("/?q=a", "If-None-Match: " + tag).status()).isEqualTo(200);
+        assertThat(server.get("/", "If-None-Match: " + etag).status()).isEqualTo(304);
+        assertThat(server.get("/?q=a", "If-None-Match: " + etag).status()).isEqualTo(200);
         server.put("/metrics/job/b", "m 1\n");
-        assertThat(server.get("/", "If-None-Match: " + tag).status()).isEqualTo(200);
+        assertThat(server.get("/", "If-None-Match: " + etag).status()).isEqualTo(200);
         Reply style = server.get("/static/page.css");
         assertThat(server.get("/static/page.css", "If-None-Match: " + style.header("ETag"))
                         .status())
@@ -572,7 +572,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void isCompressedOnRequest() throws IOException {
+    void compressesPageIfClientAcceptsGzip() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         Reply reply = server.get("/groups", "Accept-Encoding: gzip, deflate, br");
@@ -584,7 +584,7 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void rendersAllDocumentationThatItLinksTo() throws IOException {
+    void rendersAllLinkedDocumentationPages() throws IOException {
         List<String> pages = new ArrayList<>(List.of("docs"));
         for (int i = 0; i < pages.size(); i++) {
             Reply reply = server.get("/" + pages.get(i));
@@ -617,7 +617,7 @@ class PagesTest extends SharedServer {
             docker/runbooks/QuorumgateRestarts.md | quorumgaterestarts   | docs/performance.md#sizing
             docker/README.md                      | deployment-files     | docs/operating.md
             """)
-    void showsDocumentationAtTheAddressesOfEarlierReleases(String page, String heading, String link)
+    void servesDocumentationAtLegacyUrls(String page, String heading, String link)
             throws IOException {
         Reply reply = server.get("/docs?page=" + page);
 
@@ -628,12 +628,12 @@ class PagesTest extends SharedServer {
     @ParameterizedTest(name = "{0}")
     @CsvSource({"docker/runbooks/Unknown.md", "docker/runbooks/", "docker/runbooks/../jobs.md", "docker/OPERATING.md.md"
     })
-    void hasNoOtherDocumentationAtThoseAddresses(String page) throws IOException {
+    void returns404ForUnknownLegacyDocumentationUrls(String page) throws IOException {
         assertThat(server.get("/docs?page=" + page).status()).isEqualTo(404);
     }
 
     @Test
-    void remembersTheChosenColours() throws IOException {
+    void appliesThemeFromCookie() throws IOException {
         assertThat(server.get("/", "Cookie: quorumgate-theme=dark").text()).contains("data-theme=\"dark\"");
         assertThat(server.get("/", "Cookie: quorumgate-theme=x").text()).contains("data-theme=\"auto\"");
     }
@@ -653,19 +653,19 @@ class PagesTest extends SharedServer {
             POST   | /metrics/job/a        | Origin: http://evil         | 200
             PUT    | /metrics/job/a        | Sec-Fetch-Site: cross-site  | 200
             """)
-    void doesNotActForPagesOfOtherSites(String method, String target, String header, int status) throws IOException {
-        assertThat(server.ask(method, target, "", header).status()).isEqualTo(status);
+    void rejectsCrossSiteRequestsOnCsrfProtectedRoutes(String method, String target, String header, int status) throws IOException {
+        assertThat(server.request(method, target, "", header).status()).isEqualTo(status);
     }
 
-    private static String follow(String page, String relation) throws IOException {
-        return server.get(link(page, relation)).text();
+    private static String followLink(String page, String relation) throws IOException {
+        return server.get(findLink(page, relation)).text();
     }
 
-    private static String link(String page, String relation) {
-        return "/" + unescaped(page.replaceFirst("(?s).*rel=\"" + relation + "\" href=\"([^\"]*)\".*", "$1"));
+    private static String findLink(String page, String relation) {
+        return "/" + unescapeHtml(page.replaceFirst("(?s).*rel=\"" + relation + "\" href=\"([^\"]*)\".*", "$1"));
     }
 
-    private static String encoded(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }

@@ -20,8 +20,8 @@ class AggregationTest extends SharedServer {
     private static final String GROUP = "/metrics/job/functions";
 
     @BeforeEach
-    void aggregate() {
-        server.rules("rules: [{match: '{}', aggregate: true, gauges: {high: max, low: min, all: sum}}]");
+    void enableAggregation() {
+        server.applyRules("rules: [{match: '{}', aggregate: true, gauges: {high: max, low: min, all: sum}}]");
     }
 
     @ParameterizedTest
@@ -34,11 +34,11 @@ class AggregationTest extends SharedServer {
             summary   | m{quantile="0.5"} 1;m_sum 1;m_count 1  | m_sum 2;m_count 3           | m_sum 3;m_count 4
             histogram | m_bucket{le="1"} 1;m_bucket{le="+Inf"} 2;m_count 2 | m_bucket{le="1.0"} 1;m_count 3;m_sum 9 | m_bucket{le="1"} 2;m_bucket{le="+Inf"} 5;m_sum 9;m_count 5
             """)
-    void combinesByType(String type, String first, String second, String total) throws IOException {
+    void aggregatesEachMetricType(String type, String first, String second, String total) throws IOException {
         push("# TYPE m " + type + ";" + first);
         push("# TYPE m " + type + ";" + second);
 
-        assertThat(totals()).isEqualTo(total);
+        assertThat(scrapeTotals()).isEqualTo(total);
     }
 
     @ParameterizedTest
@@ -53,29 +53,29 @@ class AggregationTest extends SharedServer {
                 "all +Inf | would be Infinity",
                 "c{clearmode=\"replace\"} 1 | clearmode is not supported"
             })
-    void refusesAWholePushWithTheReason(String body, String reason) throws IOException {
+    void rejectsWholePushWithInvalidIncrement(String body, String reason) throws IOException {
         push("a_total 1;b_total 1;# TYPE c counter;c 1;# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
-        String before = totals();
+        String before = scrapeTotals();
 
         Reply refused = push("a_total 1;" + body);
 
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains(reason);
-        assertThat(totals()).isEqualTo(before);
+        assertThat(scrapeTotals()).isEqualTo(before);
     }
 
     @Test
-    void aHistogramWithOtherBucketsCountsAtItsUpperBounds() throws IOException {
+    void mergesHistogramsWithDifferentBucketBounds() throws IOException {
         push("# TYPE h histogram;h_bucket{le=\"1\"} 1;h_count 1");
 
         assertThat(push("# TYPE h histogram;h_bucket{le=\"2\"} 1;h_count 1").status())
                 .isEqualTo(200);
-        assertThat(totals()).contains("le=\"1\"} 1", "le=\"2\"} 2");
+        assertThat(scrapeTotals()).contains("le=\"1\"} 1", "le=\"2\"} 2");
     }
 
     @Test
-    void onlyTheRulesLimitTheSizeOfAMetricAndAFullOneStillCounts() throws IOException {
-        server.rules("rules: [{match: '{}', aggregate: true, max_series: 2}]");
+    void largeMetricAtSeriesLimitAcceptsOnlyExistingSeries() throws IOException {
+        server.applyRules("rules: [{match: '{}', aggregate: true, max_series: 2}]");
         String series = "c_total{a=\"" + "x".repeat(600_000);
         assertThat(push(series + "1\"} 1").status()).isEqualTo(200);
 
@@ -85,29 +85,29 @@ class AggregationTest extends SharedServer {
     }
 
     @Test
-    void aRetryCountsOnceAndADeletionResets() throws IOException {
-        server.rules(TestRules.example("aggregation.md", "Aggregation"));
+    void retryCountsOnceAndDeletionResetsTotal() throws IOException {
+        server.applyRules(TestRules.readManualExample("aggregation.md", "Aggregation"));
         String key = "Idempotency-Key: run-1";
         assertThat(push("c_total NaN", key).status()).isEqualTo(400);
         push("c_total 5", key);
 
         assertThat(push("c_total 5", key).header("Quorumgate-Hint")).contains("was added before");
         assertThat(push("c_total 6", key).status()).isEqualTo(422);
-        assertThat(totals()).isEqualTo("c_total 5");
+        assertThat(scrapeTotals()).isEqualTo("c_total 5");
         server.delete(GROUP);
         push("c_total 5", key);
         push("c_total 1");
-        assertThat(totals()).isEqualTo("c_total 1");
+        assertThat(scrapeTotals()).isEqualTo("c_total 1");
     }
 
     @ParameterizedTest
     @CsvSource({"prom-aggregation-gateway, other 2;queued_items 2", "Gravel Gateway, other 1;queued_items 2"})
-    void theRulesForOtherGatewaysWork(String gateway, String total) throws IOException {
-        server.rules(TestRules.example("aggregation.md", gateway).replaceAll("\\b(web|queue)\\b", "functions"));
+    void documentedRulesEmulateOtherGateways(String gateway, String total) throws IOException {
+        server.applyRules(TestRules.readManualExample("aggregation.md", gateway).replaceAll("\\b(web|queue)\\b", "functions"));
         push("other 1;queued_items 1");
         push("other 1;queued_items 1");
 
-        assertThat(totals()).isEqualTo(total);
+        assertThat(scrapeTotals()).isEqualTo(total);
     }
 
     @ParameterizedTest
@@ -117,15 +117,15 @@ class AggregationTest extends SharedServer {
         "/metrics/domain/a, /metrics/job/JOB/domain/a",
         "/metrics/domain/a/job/b, /metrics/job/b/domain/a"
     })
-    void thePathsOfOtherGatewaysLeadToTheRightOne(String path, String right) throws IOException {
-        assertThat(server.post(path, "m 1\n").text()).contains(right);
+    void suggestsCorrectPathForPathsOfOtherGateways(String path, String suggestedPath) throws IOException {
+        assertThat(server.post(path, "m 1\n").text()).contains(suggestedPath);
     }
 
     private static Reply push(String lines, String... headers) throws IOException {
         return server.put(GROUP, lines.replace(';', '\n') + "\n", headers);
     }
 
-    private static String totals() throws IOException {
+    private static String scrapeTotals() throws IOException {
         return server.get("/metrics?collect[]=pushed")
                 .text()
                 .lines()

@@ -10,7 +10,7 @@ import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.UnmonitoredJobs;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
@@ -32,13 +32,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Goal: a job can set its own schedule through ping parameters. */
 class JobSettingsTest {
-    private JobScene scene;
+    private JobFixture scene;
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
-        server = scene.ago("999H");
+        scene = new JobFixture(TestServer.builder());
+        server = scene.backdate("999H");
     }
 
     @AfterEach
@@ -47,42 +47,42 @@ class JobSettingsTest {
     }
 
     private String ping(String ago, String path) throws IOException {
-        return scene.ago(ago).get("/ping/job/" + path).text();
+        return scene.backdate(ago).get("/ping/job/" + path).text();
     }
 
     @Test
-    void aScheduleOutlastsItsGroupUntilItIsWithdrawn() throws IOException {
+    void pingScheduleSurvivesGroupDeletionUntilCleared() throws IOException {
         ping("30H", "a/0?schedule=0+3+*+*+*&schedule=Sat%2012:00&timezone=europe/berlin");
         ping("30H", "a/log?grace=2h");
         server.delete("/metrics/job/a");
 
-        assertThat(scene.states()).containsExactly("a overdue");
-        assertThat(scene.job("a").at("/schedule/origin").asText()).isEqualTo("ping");
-        assertThat(scene.job("a").at("/description/settings").toString())
+        assertThat(scene.jobStates()).containsExactly("a overdue");
+        assertThat(scene.fetchJob("a").at("/schedule/origin").asText()).isEqualTo("ping");
+        assertThat(scene.fetchJob("a").at("/description/settings").toString())
                 .contains("0 3 * * *; Sat 12:00", "Europe/Berlin", "grace: 2h");
 
         ping("29H", "a?schedule=none");
-        assertThat(scene.states()).containsExactly("a new");
+        assertThat(scene.jobStates()).containsExactly("a new");
     }
 
     @Test
-    void aTeamCannotSilenceTheGroupsOfAnother() throws IOException {
+    void pingSettingsCannotHideFailuresOfAnotherTeam() throws IOException {
         ping("2M", "shared/team/b/3");
-        server.rules("access: [{user: '*', match: '{team=\"a\"}', may: push}, {user: '*', may: scrape}]");
+        server.applyRules("access: [{user: '*', match: '{team=\"a\"}', may: push}, {user: '*', may: scrape}]");
 
         assertThat(ping("1M", "shared/team/a/0?fail_after=10")).isEqualTo("OK");
         assertThat(ping("1M", "shared/team/a/0?run_labels=team")).contains("may not push");
         assertThat(ping("1M", "own/team/a/1?fail_after=10")).isEqualTo("OK");
-        assertThat(scene.states()).containsExactly("shared failing, exit_code: exit code 3", "own new");
+        assertThat(scene.jobStates()).containsExactly("shared failing, exit_code: exit code 3", "own new");
     }
 
     @Test
-    void aRuleWins() throws IOException {
-        server.rules("rules: [{match: '{}', expected_every: never, fail_after: 1}]");
+    void ruleOverridesPingSettings() throws IOException {
+        server.applyRules("rules: [{match: '{}', expected_every: never, fail_after: 1}]");
         ping("30H", "a?expected_every=1h");
         ping("30H", "b/1?fail_after=3");
 
-        assertThat(scene.states()).containsExactly("b failing, exit_code: exit code 1", "a ok");
+        assertThat(scene.jobStates()).containsExactly("b failing, exit_code: exit code 1", "a ok");
     }
 
     @ParameterizedTest
@@ -93,20 +93,20 @@ class JobSettingsTest {
         "tz=UTC, write timezone",
         "schedule=daily&timezone=Mars, Europe/Berlin"
     })
-    void aMistakeIsReportedAndLosesNothing(String query, String advice) throws IOException {
+    void invalidSettingWarnsButKeepsRunAndSchedule(String query, String advice) throws IOException {
         ping("2M", "a?expected_every=1h");
 
         assertThat(ping("1M", "a/7?" + query)).startsWith("OK\nwarning: ").contains(advice);
-        assertThat(scene.states()).containsExactly("a failing, exit_code: exit code 7");
-        assertThat(scene.job("a").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
+        assertThat(scene.jobStates()).containsExactly("a failing, exit_code: exit code 7");
+        assertThat(scene.fetchJob("a").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
         assertThat(server.get("/").text()).contains(advice);
     }
 
     @Test
-    void tenThousandJobsFitAndTheirSeriesAreBounded() {
+    void tenThousandJobsAreTrackedWithBoundedAlerts() {
         TestReplica replica = new TestReplica();
         JobSettings daily = JobSettingsParser.parse(Map.of("schedule", List.of("0 3 * * *")));
-        replica.store(IntStream.range(0, 21_000)
+        replica.applyAll(IntStream.range(0, 21_000)
                 .mapToObj(i -> new Command.Ping(
                         GroupingKey.ofJob("nightly-" + i),
                         Command.Signal.LOG,
@@ -128,17 +128,17 @@ class JobSettingsTest {
     }
 
     @Test
-    void newRulesNameWhatIsLostOrHidden() throws Exception {
-        String text =
+    void ruleChangeWarnsOfShadowedSettingsAndUnmonitoredJobs() throws Exception {
+        String rulesYaml =
                 "rules: [{match: '{job=~\"etl-.*\"}', expected_every: 7d, failed_when: 'ok == 0'}, {match: '{job=\"etl-orders\"}', schedule: [daily, '12:00']}]";
-        server.rules(text);
+        server.applyRules(rulesYaml);
         ping("1M", "etl-users");
 
-        assertThat(RuleWarnings.of(Rules.NONE, RulesParser.parse(text), Map.of()))
+        assertThat(RuleWarnings.find(Rules.NONE, RulesParser.parse(rulesYaml), Map.of()))
                 .singleElement()
                 .asString()
                 .startsWith("schedule of rule 2 never applies");
-        assertThat(UnmonitoredJobs.of(Rules.NONE, server.log.latest()))
+        assertThat(UnmonitoredJobs.findWarnings(Rules.NONE, server.log.latestView()))
                 .hasSize(2)
                 .allMatch(line -> line.endsWith("\"etl-orders\", \"etl-users\""));
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class LimitsTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = TestServer.with().limits(LIMITS).start();
+        server = TestServer.builder().limits(LIMITS).start();
     }
 
     @AfterEach
@@ -37,7 +37,7 @@ class LimitsTest {
         server.close();
     }
 
-    static Stream<Arguments> tooLarge() {
+    static Stream<Arguments> oversizedPushes() {
         return Stream.of(
                 arguments(
                         "/a",
@@ -74,7 +74,7 @@ class LimitsTest {
     void logsAFullStoreAsAnError() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
-        try (Logs logs = Logs.open()) {
+        try (LogCapture logs = LogCapture.open()) {
             assertThat(server.put("/metrics/job/c", "m 1\n").status()).isEqualTo(400);
 
             assertThat(logs.events())
@@ -85,8 +85,8 @@ class LimitsTest {
     }
 
     @ParameterizedTest(name = "{2}")
-    @MethodSource("tooLarge")
-    void refusesWhatIsTooLargeBeforeTheLog(String job, String body, String reason) throws IOException {
+    @MethodSource("oversizedPushes")
+    void rejectsOversizedPushBeforeLogAppend(String job, String body, String reason) throws IOException {
         Reply reply = server.put("/metrics/job" + job, body);
 
         assertThat(reply.status()).isEqualTo(400);
@@ -97,7 +97,7 @@ class LimitsTest {
     @Test
     void acceptsTheLargestAllowedBody() throws IOException {
         assertThat(server.put("/metrics/job/abcde", "a 1\nb 1\nc{a_label_=\"12345\",a=\"\u00e92\"} 1\n")
-                        .error())
+                        .errorMessage())
                 .isEmpty();
     }
 
@@ -122,7 +122,7 @@ class LimitsTest {
     }
 
     @Test
-    void aFullStoreAcceptsUpdatesAndDeletes() throws IOException {
+    void fullStoreAcceptsUpdatesAndDeletes() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
@@ -133,13 +133,13 @@ class LimitsTest {
                 .isEqualTo(REJECTED + "the limit of stored groups is reached: there are 2, the limit is 2"
                         + " (--limit.groups); delete groups that are not needed, or raise it\n");
         assertThat(server.put("/metrics/job/c", "m 1 5\n").status()).isEqualTo(400);
-        assertThat(server.log.latest().byKey().size())
+        assertThat(server.log.latestView().byKey().size())
                 .as("no group for the failure time")
                 .isEqualTo(2);
         assertThat(server.put("/metrics/job/a", "m 2\n").status()).isEqualTo(200);
         assertThat(server.post("/metrics/job/a", "n{x=\"1\"} 1\nn{x=\"2\"} 1\n").status())
                 .isEqualTo(200);
-        assertThat(server.post("/metrics/job/a", "o 1\n").error())
+        assertThat(server.post("/metrics/job/a", "o 1\n").errorMessage())
                 .startsWith(
                         REJECTED + "the limit of stored series is reached: there are 8, there would be 9, the limit is"
                                 + " 8 (--limit.series;");
@@ -151,8 +151,8 @@ class LimitsTest {
     }
 
     @Test
-    void appliesLimitsWithTheCheckOff() throws IOException {
-        try (TestServer unchecked = TestServer.with().unchecked().limits(LIMITS).start()) {
+    void enforcesLimitsWithConsistencyCheckDisabled() throws IOException {
+        try (TestServer unchecked = TestServer.builder().disableConsistencyCheck().limits(LIMITS).start()) {
             unchecked.put("/metrics/job/a", "m 1\n");
             unchecked.put("/metrics/job/b", "m 1\n");
 
@@ -161,7 +161,7 @@ class LimitsTest {
     }
 
     @Test
-    void countsPushesRefusedByLimits() throws IOException {
+    void countsPushesRejectedByLimits() throws IOException {
         server.put("/metrics/job/a", "a 1\nb 1\nc 1\nd 1\n");
         server.put("/metrics/job/a", "");
         server.put("/metrics/job/b", "");

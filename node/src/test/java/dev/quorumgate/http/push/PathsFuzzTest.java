@@ -30,10 +30,10 @@ class PathsFuzzTest {
         String raw = "/metrics/job" + data.consumeRemainingAsString();
         for (NameRules rules : NameRules.values()) {
             try {
-                RequestPath path = RequestPath.decode(raw).withoutLeadingSlashes();
+                RequestPath path = RequestPath.decode(raw).collapseLeadingSlashes();
                 if (path.decoded().startsWith("/metrics/job/") || path.decoded().startsWith("/metrics/job@base64/")) {
                     GroupingKey key = GroupingKeyPath.parse(path, "/metrics", rules);
-                    assertCanBeWritten(key, rules);
+                    assertKeyRoundTrips(key, rules);
                 }
             } catch (RequestException e) {
                 assertThat(e.status()).isEqualTo(400);
@@ -48,16 +48,16 @@ class PathsFuzzTest {
                 .isNotEmpty();
     }
 
-    private static void assertCanBeWritten(GroupingKey key, NameRules rules) throws RequestException {
-        if (key.names().stream().flatMapToInt(String::codePoints).anyMatch(c -> c > ESCAPED_MAX)) {
+    private static void assertKeyRoundTrips(GroupingKey key, NameRules rules) throws RequestException {
+        if (key.labelNames().stream().flatMapToInt(String::codePoints).anyMatch(c -> c > ESCAPED_MAX)) {
             return;
         }
         StringBuilder path = new StringBuilder("/metrics");
         for (Label label : key.labels()) {
             if (label.name().equals(GroupingKey.JOB)) {
-                path.insert("/metrics".length(), component(label.name(), label.value()));
+                path.insert("/metrics".length(), encodeLabel(label.name(), label.value()));
             } else {
-                path.append(component(rules == NameRules.UTF8 ? escaped(label.name()) : label.name(), label.value()));
+                path.append(encodeLabel(rules == NameRules.UTF8 ? escapeName(label.name()) : label.name(), label.value()));
             }
         }
         assertThat(GroupingKeyPath.parse(RequestPath.decode(path.toString()), "/metrics", rules))
@@ -65,13 +65,13 @@ class PathsFuzzTest {
                 .isEqualTo(key);
     }
 
-    private static String component(String name, String value) {
+    private static String encodeLabel(String name, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         return "/" + name + "@base64/" + Base64.getUrlEncoder().encodeToString(bytes) + "=";
     }
 
     /** Escapes every character of a label name with the Prometheus {@code values} escaping scheme. */
-    private static String escaped(String name) {
+    private static String escapeName(String name) {
         StringBuilder escaped = new StringBuilder("U__");
         name.codePoints()
                 .forEach(c -> escaped.append('_').append(Integer.toHexString(c)).append('_'));

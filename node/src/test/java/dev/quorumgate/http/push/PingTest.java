@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.runs.PingHistory;
@@ -25,12 +25,12 @@ class PingTest {
     private static final String PING = "/ping/job/backup";
     private static final String GAUGES = "quorumgate_last_run_";
 
-    private JobScene scene;
+    private JobFixture scene;
     private TestServer server;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
         server = scene.server;
     }
 
@@ -53,12 +53,12 @@ class PingTest {
             POST | /start                   | backup new
             POST | /log                     | backup new
             """)
-    void anOddLastPartOfThePathIsTheSignal(String method, @Nullable String rest, String state) throws IOException {
-        Reply reply = server.ask(method, PING + Objects.toString(rest, ""), "");
+    void unpairedLastPathSegmentSetsRunResult(String method, @Nullable String urlSuffix, String state) throws IOException {
+        Reply reply = server.request(method, PING + Objects.toString(urlSuffix, ""), "");
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Cache-Control")).isEqualTo("no-store");
-        assertThat(scene.states()).containsExactly(state);
+        assertThat(scene.jobStates()).containsExactly(state);
     }
 
     @ParameterizedTest
@@ -68,21 +68,21 @@ class PingTest {
         "/1?msg=ignored, body, body",
         "?status=up&msg=OK, '', ''"
     })
-    void aMessageIsTheOutputOfAPingWithoutABody(String rest, String body, String output) throws IOException {
-        assertThat(server.ask(body.isEmpty() ? "GET" : "POST", PING + rest, body)
+    void usesMsgParameterAsOutputWhenBodyIsEmpty(String urlSuffix, String body, String output) throws IOException {
+        assertThat(server.request(body.isEmpty() ? "GET" : "POST", PING + urlSuffix, body)
                         .status())
                 .isEqualTo(200);
 
-        assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo(output);
+        assertThat(scene.fetchJob("backup").at("/last_output/text").asText()).isEqualTo(output);
     }
 
     @Test
-    void acceptsAnyMessageAndKeepsItsEnd() throws IOException {
+    void acceptsAnyMsgParameterAndKeepsItsTail() throws IOException {
         for (String message : List.of("", "100%", "%FF%ED%A0%80", "x".repeat(PingHistory.OUTPUT_LENGTH_MAX) + "end")) {
             assertThat(server.get(PING + "/1?msg=" + message).status()).isEqualTo(200);
         }
 
-        assertThat(scene.job("backup").at("/last_output/text").asText())
+        assertThat(scene.fetchJob("backup").at("/last_output/text").asText())
                 .hasSize(PingHistory.OUTPUT_LENGTH_MAX)
                 .endsWith("xend");
     }
@@ -95,7 +95,7 @@ class PingTest {
         "/ping/job/backup/__a/b/0, improper label name",
         "/ping/job/, job name is required"
     })
-    void refusesAMalformedPath(String path, String cause) throws IOException {
+    void rejectsMalformedPath(String path, String cause) throws IOException {
         Reply reply = server.get(path);
 
         assertThat(reply.status()).isEqualTo(400);
@@ -104,127 +104,127 @@ class PingTest {
     }
 
     @Test
-    void aPathWithoutTheWordJobGetsAHint() throws IOException {
+    void suggestsCorrectPathWhenJobSegmentIsMissing() throws IOException {
         assertThat(server.get("/ping/backup/0").text()).contains("a ping goes to /ping/job/JOB");
     }
 
     @Test
-    void theGaugesShowTheLastRunAndOutliveAPut() throws IOException {
-        scene.at(Instant.ofEpochSecond(100)).get(PING + "/start");
-        scene.at(Instant.ofEpochSecond(160)).get(PING + "/0");
-        scene.at(Instant.ofEpochSecond(200)).get(PING + "/start");
-        scene.at(Instant.ofEpochSecond(210)).put("/metrics/job/backup", "backup_bytes 1\n");
-        scene.at(Instant.ofEpochSecond(230)).get(PING + "/3");
+    void lastRunGaugesTrackPingsAndSurvivePut() throws IOException {
+        scene.atTime(Instant.ofEpochSecond(100)).get(PING + "/start");
+        scene.atTime(Instant.ofEpochSecond(160)).get(PING + "/0");
+        scene.atTime(Instant.ofEpochSecond(200)).get(PING + "/start");
+        scene.atTime(Instant.ofEpochSecond(210)).put("/metrics/job/backup", "backup_bytes 1\n");
+        scene.atTime(Instant.ofEpochSecond(230)).get(PING + "/3");
         server.put("/metrics/job/backup", "other 1\n");
 
-        assertThat(gauges())
+        assertThat(scrapeLastRunGauges())
                 .containsExactly(
                         "duration_seconds 30",
                         "end_time_seconds 230",
                         "exit_code 3",
                         "start_time_seconds 200",
                         "success_time_seconds 160");
-        assertThat(scene.samples("backup_bytes")).isEmpty();
-        assertThat(scene.states()).containsExactly("backup failing, exit_code: exit code 3");
+        assertThat(scene.scrapeSamples("backup_bytes")).isEmpty();
+        assertThat(scene.jobStates()).containsExactly("backup failing, exit_code: exit code 3");
 
-        scene.at(Instant.ofEpochSecond(300)).get(PING);
-        assertThat(gauges())
+        scene.atTime(Instant.ofEpochSecond(300)).get(PING);
+        assertThat(scrapeLastRunGauges())
                 .containsExactly(
                         "end_time_seconds 300", "exit_code 0", "start_time_seconds 200", "success_time_seconds 300");
-        assertThat(scene.samples("other")).hasSize(1);
+        assertThat(scene.scrapeSamples("other")).hasSize(1);
     }
 
     @Test
-    void aCopyOfTheGroupCanBePushedButDoesNotSetTheGauges() throws IOException {
+    void pushedCopyOfGroupDoesNotOverwriteLastRunGauges() throws IOException {
         server.get(PING + "/0");
         String copy = server.get("/group.txt?job=backup").text();
         server.get(PING + "/3");
 
         assertThat(server.put("/metrics/job/backup", copy).status()).isEqualTo(200);
         assertThat(copy).contains("exit_code");
-        assertThat(gauges()).contains("exit_code 3");
+        assertThat(scrapeLastRunGauges()).contains("exit_code 3");
     }
 
     @Test
-    void anIdPairsOverlappingRunsAndMakesARetryHarmless() throws IOException {
-        scene.ago("50M").get(PING + "/start?rid=a");
-        scene.ago("40M").get(PING + "/start?rid=b");
-        scene.ago("39M").get(PING + "/start?rid=b");
-        scene.ago("30M").get(PING + "/1?rid=a");
-        scene.ago("29M").get(PING + "/1?rid=a");
-        scene.ago("10M").get(PING + "/0?rid=b");
+    void runIdSeparatesOverlappingRunsAndDeduplicatesRetries() throws IOException {
+        scene.backdate("50M").get(PING + "/start?rid=a");
+        scene.backdate("40M").get(PING + "/start?rid=b");
+        scene.backdate("39M").get(PING + "/start?rid=b");
+        scene.backdate("30M").get(PING + "/1?rid=a");
+        scene.backdate("29M").get(PING + "/1?rid=a");
+        scene.backdate("10M").get(PING + "/0?rid=b");
 
-        assertThat(scene.strip("backup")).isEqualTo("failed:1200 ok:1800");
-        assertThat(scene.states()).containsExactly("backup new");
+        assertThat(scene.runTimeline("backup")).isEqualTo("failed:1200 ok:1800");
+        assertThat(scene.jobStates()).containsExactly("backup new");
     }
 
     @Test
-    void anIdMayComeBackInALaterRun() throws IOException {
-        scene.ago("3H").get(PING + "?rid=1");
-        scene.ago("2H").get(PING + "?rid=1");
-        scene.ago("1H59M").get(PING + "/start?rid=1");
-        scene.ago("1H58M").get(PING + "?rid=1");
-        scene.ago("1H57M").get(PING + "/1?rid=1");
+    void laterRunCanReuseRunId() throws IOException {
+        scene.backdate("3H").get(PING + "?rid=1");
+        scene.backdate("2H").get(PING + "?rid=1");
+        scene.backdate("1H59M").get(PING + "/start?rid=1");
+        scene.backdate("1H58M").get(PING + "?rid=1");
+        scene.backdate("1H57M").get(PING + "/1?rid=1");
 
-        assertThat(scene.strip("backup")).isEqualTo("ok ok ok:60 failed");
+        assertThat(scene.runTimeline("backup")).isEqualTo("ok ok ok:60 failed");
     }
 
     @Test
-    void theRetryOfALoadBalancerCountsOnce() throws IOException {
-        scene.ago("3M").get(PING + "/start", "Idempotency-Key: a");
-        scene.ago("2M").get(PING + "/1", "Idempotency-Key: b");
-        scene.ago("1M").get(PING + "/1", "Idempotency-Key: b");
+    void retryWithSameIdempotencyKeyCountsOnce() throws IOException {
+        scene.backdate("3M").get(PING + "/start", "Idempotency-Key: a");
+        scene.backdate("2M").get(PING + "/1", "Idempotency-Key: b");
+        scene.backdate("1M").get(PING + "/1", "Idempotency-Key: b");
 
-        assertThat(scene.strip("backup")).isEqualTo("failed:60");
+        assertThat(scene.runTimeline("backup")).isEqualTo("failed:60");
     }
 
     @Test
-    void aRunThatNeverEndsFailsUntilTheNextOneSucceeds() throws IOException {
-        scene.ago("26H").get(PING + "/start");
-        scene.ago("25H50M").get(PING);
-        scene.ago("2H").get(PING + "/start");
-        scene.ago("1H59M").post(PING + "/log", "copying /var");
+    void unfinishedRunFailsJobUntilNextSuccess() throws IOException {
+        scene.backdate("26H").get(PING + "/start");
+        scene.backdate("25H50M").get(PING);
+        scene.backdate("2H").get(PING + "/start");
+        scene.backdate("1H59M").post(PING + "/log", "copying /var");
 
-        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run did not finish within 1h");
-        assertThat(scene.job("backup").at("/last_output/text").asText()).isEqualTo("copying /var");
-        assertThat(scene.samples("quorumgate_job_failing"))
+        assertThat(scene.jobStates()).containsExactly("backup failing, unfinished: the run did not finish within 1h");
+        assertThat(scene.fetchJob("backup").at("/last_output/text").asText()).isEqualTo("copying /var");
+        assertThat(scene.scrapeSamples("quorumgate_job_failing"))
                 .singleElement()
                 .asString()
                 .contains("cause=\"unfinished\"", "pushed_job=\"backup\"");
 
-        scene.ago("10M").get(PING + "/start");
-        scene.ago("5M").get(PING);
-        assertThat(scene.states()).containsExactly("backup new");
-        assertThat(scene.strip("backup")).isEqualTo("ok:600 failed ok:300");
+        scene.backdate("10M").get(PING + "/start");
+        scene.backdate("5M").get(PING);
+        assertThat(scene.jobStates()).containsExactly("backup new");
+        assertThat(scene.runTimeline("backup")).isEqualTo("ok:600 failed ok:300");
     }
 
     @Test
-    void theGraceLimitsTheTimeOfARun() throws IOException {
-        scene.ago("3H").get(PING + "/start");
-        assertThat(scene.states()).containsExactly("backup new");
-        assertThat(scene.job("backup").get("running_since").isNull()).isFalse();
+    void gracePeriodLimitsRunDuration() throws IOException {
+        scene.backdate("3H").get(PING + "/start");
+        assertThat(scene.jobStates()).containsExactly("backup new");
+        assertThat(scene.fetchJob("backup").get("running_since").isNull()).isFalse();
 
-        server.rules("rules: [{match: '{}', grace: 2h}]");
-        assertThat(scene.states()).containsExactly("backup failing, unfinished: the run did not finish within 2h");
+        server.applyRules("rules: [{match: '{}', grace: 2h}]");
+        assertThat(scene.jobStates()).containsExactly("backup failing, unfinished: the run did not finish within 2h");
     }
 
     @Test
-    void aStartIsNoRunForTheLearnedInterval() throws IOException {
+    void learnedIntervalIgnoresStartPings() throws IOException {
         for (int hours = 30; hours > 0; hours--) {
-            scene.ago(hours + "H").get(PING + "/start");
-            scene.ago(hours + "H-25M").get(PING);
+            scene.backdate(hours + "H").get(PING + "/start");
+            scene.backdate(hours + "H-25M").get(PING);
         }
 
-        assertThat(scene.job("backup").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
-        assertThat(scene.strip("backup").split(" ")).hasSize(20).containsOnly("ok:1500");
+        assertThat(scene.fetchJob("backup").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
+        assertThat(scene.runTimeline("backup").split(" ")).hasSize(20).containsOnly("ok:1500");
     }
 
     @Test
-    void keepsTheEndOfTheOutputOfTheLastFailureAsText() throws IOException {
+    void keepsSanitizedTailOfLastFailureOutput() throws IOException {
         server.post(PING + "/fail", "x".repeat(100_000) + "\r\n\u001b[31m<script>disk full\u001b[0m\0");
         server.post(PING, "all is well");
 
-        assertThat(scene.job("backup").at("/last_output/text").asText())
+        assertThat(scene.fetchJob("backup").at("/last_output/text").asText())
                 .hasSize(PingHistory.OUTPUT_LENGTH_MAX)
                 .endsWith("x\n<script>disk full");
         assertThat(server.get("/job?name=backup").text())
@@ -233,12 +233,12 @@ class PingTest {
     }
 
     @Test
-    void aFailureCountsEvenIfItsOutputCannotBeRead() throws IOException {
+    void recordsFailureDespiteUnreadableBody() throws IOException {
         Reply reply = server.post(PING + "/fail", "this is no gzip", "Content-Encoding: gzip");
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text()).contains("stored without its output");
-        assertThat(scene.states()).containsExactly("backup failing, exit_code: the job reported a failure");
+        assertThat(scene.jobStates()).containsExactly("backup failing, exit_code: the job reported a failure");
     }
 
     @ParameterizedTest
@@ -249,62 +249,62 @@ class PingTest {
                 "Accept-Language: ",
                 "Accept-Language: *\r\nUser-Agent: Mozilla/5.0"
             })
-    void anImageOnAnotherSiteCannotPing(String header) throws IOException {
+    void rejectsCrossSitePingFromBrowser(String header) throws IOException {
         assertThat(server.get(PING + "/fail", header).status()).isEqualTo(403);
-        assertThat(server.ask("HEAD", PING + "/fail", "", header).status()).isEqualTo(403);
-        assertThat(scene.states()).isEmpty();
+        assertThat(server.request("HEAD", PING + "/fail", "", header).status()).isEqualTo(403);
+        assertThat(scene.jobStates()).isEmpty();
     }
 
     @Test
-    void aSuccessfulExitDoesNotHideARefusedPush() throws IOException {
+    void successPingDoesNotHideRefusedPush() throws IOException {
         server.put("/metrics/job/backup", "backup_bytes 1,5\n");
         server.get(PING + "/0");
 
-        assertThat(scene.states()).singleElement().asString().startsWith("backup failing, refused: ");
+        assertThat(scene.jobStates()).singleElement().asString().startsWith("backup failing, refused: ");
         server.put("/metrics/job/backup", "backup_bytes 1.5\n");
-        assertThat(scene.states()).containsExactly("backup new");
+        assertThat(scene.jobStates()).containsExactly("backup new");
     }
 
     @Test
-    void theGaugesOfASumAreNotAddedUp() throws IOException {
-        server.rules("rules: [{match: '{}', aggregate: true, gauges: sum, drop_labels: [pod]}]");
+    void lastRunGaugesAreNotAggregated() throws IOException {
+        server.applyRules("rules: [{match: '{}', aggregate: true, gauges: sum, drop_labels: [pod]}]");
 
         server.get(PING + "/pod/a/2");
         server.put("/metrics/job/backup/pod/b", "files_total 1\n");
         server.get(PING + "/pod/b/2");
 
-        assertThat(gauges()).contains("exit_code 2");
-        assertThat(scene.job("backup").get("group_count").asInt()).isEqualTo(1);
+        assertThat(scrapeLastRunGauges()).contains("exit_code 2");
+        assertThat(scene.fetchJob("backup").get("group_count").asInt()).isEqualTo(1);
     }
 
     @Test
-    void theLimitsOfGroupsApply() throws IOException {
-        server.rules("rules: [{match: '{}', max_groups: 1}]");
+    void enforcesMaxGroupsRule() throws IOException {
+        server.applyRules("rules: [{match: '{}', max_groups: 1}]");
 
         assertThat(server.get(PING + "/i/1/log").status()).isEqualTo(200);
         assertThat(server.get(PING + "/i/1/start").status()).isEqualTo(200);
         assertThat(server.get(PING + "/i/2/start").status()).isEqualTo(429);
         assertThat(server.get(PING + "/i/3/log").status()).isEqualTo(429);
-        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
-        assertThat(scene.states()).singleElement().asString().contains("a ping could not create its group");
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(1);
+        assertThat(scene.jobStates()).singleElement().asString().contains("a ping could not create its group");
 
-        server.rules("rules: []").get(PING + "/i/2");
+        server.applyRules("rules: []").get(PING + "/i/2");
         server.get(PING + "/i/3");
-        assertThat(scene.states()).containsExactly("backup new");
+        assertThat(scene.jobStates()).containsExactly("backup new");
     }
 
     @Test
-    void aFailureCountsEvenIfItsGaugesExceedALimit() throws IOException {
-        server.rules("rules: [{match: '{}', max_series: 1}]").put("/metrics/job/backup", "m 1\n");
+    void recordsFailureEvenIfGaugesExceedSeriesLimit() throws IOException {
+        server.applyRules("rules: [{match: '{}', max_series: 1}]").put("/metrics/job/backup", "m 1\n");
 
         assertThat(server.get(PING + "/2").status()).isEqualTo(413);
-        assertThat(scene.states()).containsExactly("backup failing, exit_code: exit code 2");
-        assertThat(gauges()).isEmpty();
+        assertThat(scene.jobStates()).containsExactly("backup failing, exit_code: exit code 2");
+        assertThat(scrapeLastRunGauges()).isEmpty();
     }
 
     @Test
-    void theLimitsOfLabelsApply() throws IOException {
-        try (TestServer strict = TestServer.with()
+    void enforcesLabelLimit() throws IOException {
+        try (TestServer strict = TestServer.builder()
                 .limits(new NodeConfig.Limits(9, 99, 9, 3, 9, 9))
                 .start()) {
             assertThat(strict.get(PING + "/a/1/b/2").text()).contains("--limit.labels");
@@ -313,36 +313,36 @@ class PingTest {
     }
 
     @Test
-    void aGroupThatHasOnlyStartedDoesNotExpireAtOnce() throws IOException {
+    void groupWithOnlyStartPingDoesNotExpireImmediately() throws IOException {
         server.get(PING + "/start");
-        server.rules("rules: [{match: '{}', expire_after: 1h}]");
+        server.applyRules("rules: [{match: '{}', expire_after: 1h}]");
 
-        assertThat(Instant.parse(scene.get("groups").at("/groups/0/expiry_time").asText()))
+        assertThat(Instant.parse(scene.getJson("groups").at("/groups/0/expiry_time").asText()))
                 .isAfter(Instant.now().plusSeconds(3000));
     }
 
     @Test
-    void anUndoBringsTheRunsBack() throws IOException {
+    void restoreFromTrashRecoversRunHistory() throws IOException {
         server.post(PING + "/7", "disk full");
-        JsonNode before = scene.job("backup");
+        JsonNode before = scene.fetchJob("backup");
 
         server.delete("/metrics/job/backup");
-        assertThat(scene.states()).isEmpty();
+        assertThat(scene.jobStates()).isEmpty();
         server.post("/api/v2/trash/restore?all=true", "");
 
-        assertThat(scene.job("backup")).isEqualTo(before);
-        assertThat(gauges()).contains("exit_code 7");
+        assertThat(scene.fetchJob("backup")).isEqualTo(before);
+        assertThat(scrapeLastRunGauges()).contains("exit_code 7");
     }
 
     @Test
-    void aScrapeHoldsNothingNewWithoutPingsOrFailures() throws IOException {
+    void scrapeHasNoJobMetricsWithoutPingsOrFailures() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         assertThat(server.get("/metrics").text()).doesNotContain(GAUGES, "quorumgate_job_", "\"ping\"");
     }
 
-    private List<String> gauges() throws IOException {
-        return scene.samples(GAUGES).stream()
+    private List<String> scrapeLastRunGauges() throws IOException {
+        return scene.scrapeSamples(GAUGES).stream()
                 .map(line -> line.replace(GAUGES, "").replaceAll("\\{.*}", ""))
                 .toList();
     }

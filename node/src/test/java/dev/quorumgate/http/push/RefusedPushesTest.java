@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.telemetry.RefusalCounts;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
@@ -33,7 +33,7 @@ class RefusedPushesTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = TestServer.with()
+        server = TestServer.builder()
                 .limits(LIMITS)
                 .bodyMemory(256 << 10)
                 .idleTimeout(Duration.ofSeconds(3))
@@ -46,7 +46,7 @@ class RefusedPushesTest {
     }
 
     /** The push endpoints: {@code /metrics/job/…} for one group, and {@code /api/v2/push} for several groups. */
-    enum Way {
+    enum Endpoint {
         GROUP {
             @Override
             String target(String job) {
@@ -78,21 +78,21 @@ class RefusedPushesTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    void areCountedByReason(Way way) throws IOException {
-        assertThat(push(way, "a", "x\n").status()).isEqualTo(400);
-        assertThat(push(way, "a", "a 1\nb 1\nc 1\n").status()).isEqualTo(400);
-        assertThat(push(way, "a", "#" + "x".repeat(50_000) + "\n").status()).isEqualTo(413);
-        assertThat(push(way, "a", "m 1 1\n").status()).isEqualTo(400);
-        push(way, "a", "m 1\n");
-        push(way, "b", "m 1\n");
-        assertThat(push(way, "c", "m 1\n").status()).isEqualTo(400);
+    void countsRefusedPushesByReason(Endpoint endpoint) throws IOException {
+        assertThat(push(endpoint, "a", "x\n").status()).isEqualTo(400);
+        assertThat(push(endpoint, "a", "a 1\nb 1\nc 1\n").status()).isEqualTo(400);
+        assertThat(push(endpoint, "a", "#" + "x".repeat(50_000) + "\n").status()).isEqualTo(413);
+        assertThat(push(endpoint, "a", "m 1 1\n").status()).isEqualTo(400);
+        push(endpoint, "a", "m 1\n");
+        push(endpoint, "b", "m 1\n");
+        assertThat(push(endpoint, "c", "m 1\n").status()).isEqualTo(400);
         server.log.failAppends(new NotAppendedException("no leader"));
-        assertThat(push(way, "a", "m 1\n").status()).isEqualTo(503);
+        assertThat(push(endpoint, "a", "m 1\n").status()).isEqualTo(503);
         server.log.failAppends(new OutcomeUnknownException("no majority"));
-        assertThat(push(way, "a", "m 1\n").status()).isEqualTo(504);
+        assertThat(push(endpoint, "a", "m 1\n").status()).isEqualTo(504);
         server.log.failAppends(new StoreFullException("the disk of n1 is nearly full"));
-        assertThat(push(way, "a", "m 1\n").status()).isEqualTo(507);
-        assertThat(slowPush(way).status()).isEqualTo(408);
+        assertThat(push(endpoint, "a", "m 1\n").status()).isEqualTo(507);
+        assertThat(sendStalledPush(endpoint).status()).isEqualTo(408);
 
         await().untilAsserted(() -> assertThat(
                         server.get("/metrics?collect[]=node").text().lines())
@@ -111,36 +111,36 @@ class RefusedPushesTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    void areTalliedByJob(Way way) throws IOException {
-        push(way, "etl", "x\n");
-        push(way, "etl", "a 1\nb 1\nc 1\n");
-        push(way, "etl", "m 1 1\n");
-        push(way, "other", "x\n");
+    void countsRefusedPushesByJob(Endpoint endpoint) throws IOException {
+        push(endpoint, "etl", "x\n");
+        push(endpoint, "etl", "a 1\nb 1\nc 1\n");
+        push(endpoint, "etl", "m 1 1\n");
+        push(endpoint, "other", "x\n");
         server.log.failAppends(new NotAppendedException("no leader"));
-        push(way, "other", "m 1\n");
+        push(endpoint, "other", "m 1\n");
 
-        assertThat(server.refusals.tally().top(10))
+        assertThat(server.refusals.countsByJob().topJobs(10))
                 .extracting(RefusalCounts.Entry::job, RefusalCounts.Entry::refused)
                 .containsExactly(tuple("etl", 3L), tuple("other", 1L));
-        assertThat(server.refusals.tally().top(1).get(0).lastReason()).startsWith(Outcome.Rejected.WORDS);
+        assertThat(server.refusals.countsByJob().topJobs(1).get(0).lastReason()).startsWith(Outcome.Rejected.MESSAGE_PREFIX);
     }
 
     @Test
-    void areTalliedByJobIfTheirBodyIsNotRead() throws IOException {
+    void countsOversizedPushUnderItsJob() throws IOException {
         assertThat(server.put("/metrics/job/large", "#" + "x".repeat(9 << 20)).status())
                 .isEqualTo(413);
 
-        assertThat(server.refusals.tally().top(10))
+        assertThat(server.refusals.countsByJob().topJobs(10))
                 .extracting(RefusalCounts.Entry::job, RefusalCounts.Entry::refused)
                 .containsExactly(tuple("large", 1L));
     }
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    void areLogged(Way way) throws IOException {
-        try (Logs logs = Logs.open(Level.DEBUG, PushMonitor.class)) {
-            push(way, "a", "x\n");
-            push(way, "a", "m 1 1\n");
+    void logsRefusedPushesWithMethodSourceAndError(Endpoint endpoint) throws IOException {
+        try (LogCapture logs = LogCapture.open(Level.DEBUG, PushMonitor.class)) {
+            push(endpoint, "a", "x\n");
+            push(endpoint, "a", "m 1 1\n");
 
             assertThat(logs.events())
                     .hasSize(2)
@@ -154,26 +154,26 @@ class RefusedPushesTest {
     @Test
     void dryRunsDoNotCountAsRefusedPushes() throws IOException {
         server.post(
-                Way.SEVERAL.target("a") + "?dry_run=true",
-                Way.SEVERAL.body("a", "x\n"),
+                Endpoint.SEVERAL.target("a") + "?dry_run=true",
+                Endpoint.SEVERAL.body("a", "x\n"),
                 "Content-Type: application/json");
 
         assertThat(server.get("/metrics?collect[]=node").text())
                 .doesNotContainPattern("quorumgate_pushes_refused_total\\{.*} [1-9]");
     }
 
-    private Reply push(Way way, String job, String metrics) throws IOException {
-        return server.post(way.target(job), way.body(job, metrics), type(way));
+    private Reply push(Endpoint endpoint, String job, String metrics) throws IOException {
+        return server.post(endpoint.target(job), endpoint.body(job, metrics), contentTypeHeader(endpoint));
     }
 
-    private Reply slowPush(Way way) throws IOException {
+    private Reply sendStalledPush(Endpoint endpoint) throws IOException {
         try (RawConnection connection = server.connect()) {
-            String head = RawConnection.head("POST", way.target("a"), type(way), "Content-Length: 100");
+            String head = RawConnection.requestHead("POST", endpoint.target("a"), contentTypeHeader(endpoint), "Content-Length: 100");
             return connection.send(head + "m").receive();
         }
     }
 
-    private static String type(Way way) {
-        return way == Way.SEVERAL ? "Content-Type: application/json" : "Content-Type: text/plain";
+    private static String contentTypeHeader(Endpoint endpoint) {
+        return endpoint == Endpoint.SEVERAL ? "Content-Type: application/json" : "Content-Type: text/plain";
     }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how rules, including the manual's examples, affect the responses to anonymous clients. */
 class RuleLimitsTest extends SharedServer {
     @Test
-    void theExampleForATeamRefusesOnlyGrowth() throws IOException {
-        server.rules(TestRules.example("rules.md", "Limit a team"));
+    void documentedTeamLimitRejectsNewGroupsButAllowsUpdates() throws IOException {
+        server.applyRules(TestRules.readManualExample("rules.md", "Limit a team"));
         for (int i = 0; i < 10; i++) {
             server.put("/metrics/job/etl-test/i/" + i, "m 1\n");
         }
@@ -26,13 +26,13 @@ class RuleLimitsTest extends SharedServer {
         assertThat(server.put("/metrics/job/etl-test/i/9", "m 2\n").status()).isEqualTo(200);
         assertThat(server.put("/metrics/job/etl-live", "m 2\n").status()).isEqualTo(200);
         assertThat(server.put("/metrics/job/" + "x".repeat(5000), "").status()).isEqualTo(413);
-        assertThat(server.log.latest().byKey().size()).isEqualTo(11);
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(11);
     }
 
     @Test
     void limitsAreReportedWithoutTheConsistencyCheck() throws IOException {
         try (TestServer unchecked =
-                TestServer.with().unchecked().start().rules("rules: [{match: '{}', max_series: 1}]")) {
+                TestServer.builder().disableConsistencyCheck().start().applyRules("rules: [{match: '{}', max_series: 1}]")) {
             Reply refused = unchecked.put("/metrics/job/a", "m 1\nn 1\n");
 
             assertThat(refused.status()).isEqualTo(413);
@@ -41,8 +41,8 @@ class RuleLimitsTest extends SharedServer {
     }
 
     @Test
-    void theExampleWithoutPasswordsForbidsDeletions() throws IOException {
-        server.rules(TestRules.example("rules.md", "Forbid deletions over HTTP"));
+    void documentedAccessRuleForbidsAnonymousDeletes() throws IOException {
+        server.applyRules(TestRules.readManualExample("rules.md", "Forbid deletions over HTTP"));
 
         assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
         assertThat(server.delete("/metrics/job/a").status()).isEqualTo(403);
@@ -50,8 +50,8 @@ class RuleLimitsTest extends SharedServer {
     }
 
     @Test
-    void theRuleThatIsDueFirstSetsTheIntervalOfAJob() throws IOException {
-        server.rules("rules: [{match: 'zone=\"eu\"', expected_every: 1w}, {match: '{}', expected_every: 1h}]");
+    void earliestDueRuleSetsJobInterval() throws IOException {
+        server.applyRules("rules: [{match: 'zone=\"eu\"', expected_every: 1w}, {match: '{}', expected_every: 1h}]");
         server.put("/metrics/job/a/zone/eu", "");
         server.put("/metrics/job/a/zone/us", "");
 

@@ -42,8 +42,8 @@ class Utf8NamesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        utf8 = TestServer.with().utf8Names().start();
-        legacy = TestServer.with().start();
+        utf8 = TestServer.builder().enableUtf8Names().start();
+        legacy = TestServer.builder().start();
     }
 
     @AfterAll
@@ -53,7 +53,7 @@ class Utf8NamesTest {
     }
 
     @BeforeEach
-    void forgetGroups() {
+    void clearGroups() {
         utf8.log.clear();
         legacy.log.clear();
     }
@@ -87,12 +87,12 @@ class Utf8NamesTest {
 
     @ParameterizedTest(name = "/metrics/job/a{0}")
     @MethodSource("paths")
-    void understandsNamesInPaths(String path, String expected) throws IOException {
+    void parsesUtf8AndEscapedLabelNamesInPaths(String path, String expected) throws IOException {
         for (String method : List.of("PUT", "POST", "DELETE")) {
-            Reply reply = utf8.ask(method, "/metrics/job/a" + path, "");
+            Reply reply = utf8.request(method, "/metrics/job/a" + path, "");
 
             if (reply.status() < 400) {
-                assertThat(utf8.log.keys().get(utf8.log.keys().size() - 1)).hasToString(expected);
+                assertThat(utf8.log.commandKeys().get(utf8.log.commandKeys().size() - 1)).hasToString(expected);
             } else {
                 assertThat(reply.status()).isEqualTo(400);
                 assertThat(reply.text()).startsWith(expected + "\n");
@@ -102,12 +102,12 @@ class Utf8NamesTest {
     }
 
     @Test
-    void readsPathsLiterallyWithoutTheFlag() throws IOException {
+    void doesNotUnescapePathNamesWithoutUtf8Flag() throws IOException {
         assertThat(legacy.put("/metrics/job/a/U__a_2e_b/1", "").status()).isEqualTo(200);
         assertThat(legacy.put("/metrics/job/a/U______x/1", "").status()).isEqualTo(200);
         assertThat(legacy.delete("/metrics/job/a/U__a_2e_b/1").status()).isEqualTo(202);
 
-        assertThat(legacy.log.keys().stream().map(GroupingKey::toString))
+        assertThat(legacy.log.commandKeys().stream().map(GroupingKey::toString))
                 .containsExactly(
                         "{U__a_2e_b=\"1\",job=\"a\"}", "{U______x=\"1\",job=\"a\"}", "{U__a_2e_b=\"1\",job=\"a\"}");
         assertThat(legacy.put("/metrics/job/a/caf%C3%A9/1", "").text())
@@ -127,7 +127,7 @@ class Utf8NamesTest {
     }
 
     @Test
-    void takesProtobufNamesWithoutTheFlagAndPrefersAPlainNameInAClash() throws IOException {
+    void acceptsProtobufNamesWithoutFlagAndPrefersLegacyNameOnClash() throws IOException {
         pushProtobuf("a", counter("etl.rows_total", "db.table"));
         assertThat(legacy.get("/metrics").text()).contains("etl_rows_total{db_table=\"x\",instance=\"\",job=\"a\"} 1");
 
@@ -142,23 +142,23 @@ class Utf8NamesTest {
 
     private static void pushProtobuf(String job, dev.quorumgate.proto.client.MetricFamily family) throws IOException {
         Reply reply =
-                legacy.ask("PUT", "/metrics/job/" + job, Bytes.delimited(family), "Content-Type: " + Bytes.PROTOBUF);
+                legacy.request("PUT", "/metrics/job/" + job, Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
     }
 
     @ParameterizedTest(name = "{2}")
     @MethodSource("bodies")
-    void takesNamesInTextOnlyWithTheFlag(String contentType, byte[] body, String refusal) throws IOException {
-        Reply with = utf8.ask("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
-        Reply without = legacy.ask("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
+    void acceptsUtf8NamesInTextFormatOnlyWithFlag(String contentType, byte[] body, String refusal) throws IOException {
+        Reply utf8Reply = utf8.request("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
+        Reply legacyReply = legacy.request("PUT", "/metrics/job/a", body, "Content-Type: " + contentType);
 
-        assertThat(with.status()).as(with.text()).isEqualTo(200);
-        assertThat(without.status()).isEqualTo(400);
-        assertThat(without.text()).startsWith(refusal);
+        assertThat(utf8Reply.status()).as(utf8Reply.text()).isEqualTo(200);
+        assertThat(legacyReply.status()).isEqualTo(400);
+        assertThat(legacyReply.text()).startsWith(refusal);
     }
 
     @Test
-    void reservesThePrefixOfTheGatewaysOwnFamilies() throws IOException {
+    void rejectsMetricNamesThatEscapeToQuorumgatePrefix() throws IOException {
         for (String name : List.of("quorumgate_x", "quorumgate.x", "quorumgate-", "quorumgate\u00e9x")) {
             assertThat(utf8.put("/metrics/job/a", "{\"" + name + "\"} 1\n").text())
                     .as(name)
@@ -168,13 +168,13 @@ class Utf8NamesTest {
     }
 
     @Test
-    void refusesTheReservedPrefixOfLabelsInBodies() throws IOException {
+    void rejectsReservedLabelPrefixInBody() throws IOException {
         assertThat(utf8.put("/metrics/job/a", "m{\"__a.b\"=\"x\"} 1\n").text())
                 .contains("has a label with an invalid name: __a.b");
     }
 
     @Test
-    void appliesTheSuffixesOfHistogramsToAllNames() throws IOException {
+    void recognizesHistogramSuffixesOnUtf8Names() throws IOException {
         utf8.put("/metrics/job/a", "# TYPE \"h.x\" histogram\n{\"h.x_bucket\",le=\"1\"} 1\n{\"h.x_count\"} 1\n");
 
         Command.Push push = (Command.Push) utf8.log.commands().get(0);
@@ -199,11 +199,11 @@ class Utf8NamesTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void refusesHalvesOfSurrogatePairsInNames(String charset) throws IOException {
+    void rejectsUnpairedSurrogatesInNames(String charset) throws IOException {
         String json =
                 "{\"pushes\":[{\"labels\":{\"job\":\"x\",\"\uD800\":\"1\",\"\uD801\":\"2\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}";
 
-        Reply raw = utf8.ask("POST", "/api/v2/push", encoded(json, charset), "Content-Type: application/json");
+        Reply raw = utf8.request("POST", "/api/v2/push", encodeUnchecked(json, charset), "Content-Type: application/json");
         Reply escaped = utf8.post(
                 "/api/v2/push",
                 json.replace("\uD800", "\\uD800").replace("\uD801", "\\uD801"),
@@ -216,7 +216,7 @@ class Utf8NamesTest {
     }
 
     /** Encodes a string without validation, so that unpaired surrogates are preserved. */
-    private static byte[] encoded(String text, String charset) {
+    private static byte[] encodeUnchecked(String text, String charset) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * text.length())
                 .order(charset.endsWith("LE") ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN);
         for (int i = 0; i < text.length(); i++) {

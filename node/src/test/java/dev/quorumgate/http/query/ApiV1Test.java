@@ -40,7 +40,7 @@ class ApiV1Test extends SharedServer {
 
     static Stream<Arguments> families() {
         return Stream.of(
-                shown(
+                familyCase(
                         "a counter, with what needs escapes",
                         family(
                                         "m",
@@ -49,7 +49,7 @@ class ApiV1Test extends SharedServer {
                                 .setHelp("<done> & \"x\" \u2028 é \u0001\b\f\n\t\u007f / 😀"),
                         "\"type\":\"COUNTER\",\"help\":\"\\u003cdone\\u003e \\u0026 \\\"x\\\" \\u2028 é"
                                 + " \\u0001\\b\\f\\n\\t\u007f / 😀\",\"metrics\":[{LABELS,\"value\":\"1.2345678e+07\"}]"),
-                shown(
+                familyCase(
                         "a gauge below nothing, and an empty help text",
                         family(
                                         "m",
@@ -57,7 +57,7 @@ class ApiV1Test extends SharedServer {
                                         metric().setGauge(Gauge.newBuilder().setValue(-0.0)))
                                 .setHelp(""),
                         "\"type\":\"GAUGE\",\"metrics\":[{LABELS,\"value\":\"-0\"}]"),
-                shown(
+                familyCase(
                         "two untyped metrics",
                         family(
                                 "m",
@@ -69,7 +69,7 @@ class ApiV1Test extends SharedServer {
                                         .setUntyped(Untyped.newBuilder().setValue(Double.NEGATIVE_INFINITY))),
                         "\"type\":\"UNTYPED\",\"metrics\":[{LABELS,\"value\":\"NaN\"},{\"labels\":{\"instance\":\"\","
                                 + "\"job\":\"a\",\"x\":\"\\\\\\u003c\\u003e\\\"\"},\"value\":\"-Inf\"}]"),
-                shown(
+                familyCase(
                         "a summary",
                         family(
                                 "m",
@@ -85,7 +85,7 @@ class ApiV1Test extends SharedServer {
                                                 .setValue(0.2)))),
                         "\"type\":\"SUMMARY\",\"metrics\":[{\"count\":\"30000000\",LABELS,"
                                 + "\"quantiles\":{\"0.5\":\"0.2\",\"0.99\":\"NaN\"},\"sum\":\"3e+07\"}]"),
-                shown(
+                familyCase(
                         "a classic histogram without its last bucket",
                         histogram(
                                 MetricType.HISTOGRAM,
@@ -96,7 +96,7 @@ class ApiV1Test extends SharedServer {
                                         .addBucket(bucket(1e7).setCumulativeCount(20_000_000))),
                         "\"type\":\"HISTOGRAM\",\"metrics\":[{\"buckets\":{\"0.1\":\"10000000\",\"1e+07\":\"20000000\"},"
                                 + "\"count\":\"30000000\",LABELS,\"sum\":\"4\"}]"),
-                shown(
+                familyCase(
                         "a classic histogram of floats",
                         histogram(
                                 MetricType.HISTOGRAM,
@@ -108,7 +108,7 @@ class ApiV1Test extends SharedServer {
                                                 bucket(Double.POSITIVE_INFINITY).setCumulativeCountFloat(3e7))),
                         "\"type\":\"HISTOGRAM\",\"metrics\":[{\"buckets\":{\"+Inf\":\"3e+07\",\"0.1\":\"1.5\"},"
                                 + "\"count\":\"3e+07\",LABELS,\"sum\":\"4\"}]"),
-                shown(
+                familyCase(
                         "a gauge histogram, where the Pushgateway shows a value of 0",
                         histogram(
                                 MetricType.GAUGE_HISTOGRAM,
@@ -118,7 +118,7 @@ class ApiV1Test extends SharedServer {
                                         .addBucket(bucket(0.1).setCumulativeCount(1))),
                         "\"type\":\"GAUGE_HISTOGRAM\",\"metrics\":[{\"buckets\":{\"0.1\":\"1\"},\"count\":\"3\",LABELS,"
                                 + "\"sum\":\"4\"}]"),
-                shown(
+                familyCase(
                         "a native histogram, whose classic buckets are not shown",
                         histogram(
                                 MetricType.HISTOGRAM,
@@ -140,7 +140,7 @@ class ApiV1Test extends SharedServer {
                                 + "[3,\"-0.001\",\"0.001\",\"30000000\"],"
                                 + "[0,\"1.414213562373095\",\"1.5422108254079407\",\"1\"]],"
                                 + "\"count\":\"30000003\",LABELS,\"sum\":\"3.2\"}]"),
-                shown(
+                familyCase(
                         "a native histogram of floats, at the largest numbers there are",
                         histogram(
                                 MetricType.HISTOGRAM,
@@ -158,7 +158,7 @@ class ApiV1Test extends SharedServer {
                                 + "[3,\"-0\",\"0\",\"3e+07\"],"
                                 + "[0,\"2.7430620343968443e+303\",\"1.7976931348623157e+308\",\"3e+07\"]],"
                                 + "\"count\":\"9e+07\",LABELS,\"sum\":\"3e+07\"}]"),
-                shown(
+                familyCase(
                         "a native histogram without observations",
                         histogram(
                                 MetricType.HISTOGRAM,
@@ -172,8 +172,8 @@ class ApiV1Test extends SharedServer {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("families")
-    void showsMetricsAsTheOriginal(String name, MetricFamily family, String expected) throws IOException {
-        Reply pushed = server.ask("PUT", "/metrics/job/a", Bytes.delimited(family), "Content-Type: " + Bytes.PROTOBUF);
+    void rendersMetricsLikePushgateway(String name, MetricFamily family, String expected) throws IOException {
+        Reply pushed = server.request("PUT", "/metrics/job/a", Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
         assertThat(pushed.status()).as(pushed.text()).isEqualTo(200);
 
         Reply reply = server.get(METRICS);
@@ -191,22 +191,22 @@ class ApiV1Test extends SharedServer {
     }
 
     @Test
-    void showsGroupsInTheOrderOfTheirKeysAndWhetherTheLastPushSucceeded() throws IOException {
+    void listsGroupsInKeyOrderWithLastPushStatus() throws IOException {
         server.put("/metrics/job/b", "");
         server.put("/metrics/job/a/zone/eu", "m 1\n");
         server.put("/metrics/job/a/zone/eu", "m 1 1\n");
 
-        String shown = server.get(METRICS).text();
+        String json = server.get(METRICS).text();
 
-        assertThat(shown)
+        assertThat(json)
                 .startsWith("{\"status\":\"success\",\"data\":[{\"labels\":{\"job\":\"a\",\"zone\":\"eu\"},"
                         + "\"last_push_successful\":false,\"m\":{");
-        assertThat(shown)
+        assertThat(json)
                 .contains(",{\"labels\":{\"job\":\"b\"},\"last_push_successful\":true,\"push_failure_time_seconds\":");
     }
 
     @Test
-    void fixedKeysWinOverFamiliesOfTheirName() throws IOException {
+    void builtInJsonKeysOverrideFamiliesWithSameName() throws IOException {
         server.put("/metrics/job/a", "labels 1\nlast_push_successful 1\nlabela 1\n");
 
         assertThat(server.get(METRICS).text())
@@ -221,7 +221,7 @@ class ApiV1Test extends SharedServer {
     }
 
     @Test
-    void reportsTheNodeAndItsFlags() throws IOException {
+    void statusReportsBuildInfoFlagsAndStartTime() throws IOException {
         Reply reply = server.get("/api/v1/status");
 
         assertThat(reply.text())
@@ -242,10 +242,10 @@ class ApiV1Test extends SharedServer {
                 "OPTIONS /api/v1/",
                 "OPTIONS /api/v1/no/such/thing"
             })
-    void letsPagesOfOtherOriginsAsk(String request) throws IOException {
+    void allowsCrossOriginRequests(String request) throws IOException {
         String[] parts = request.split(" ", -1);
 
-        Reply reply = server.ask(parts[0], parts[1], "");
+        Reply reply = server.request(parts[0], parts[1], "");
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Access-Control-Allow-Headers"))
@@ -265,17 +265,17 @@ class ApiV1Test extends SharedServer {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"GET /api/v1/none", "PUT /api/v1/metrics", "GET /api/v1/", "GET /api/v1"})
-    void keepsTheseHeadersFromWhatIsNotThere(String request) throws IOException {
+    void omitsCorsHeadersOn404And405(String request) throws IOException {
         String[] parts = request.split(" ", -1);
 
-        Reply reply = server.ask(parts[0], parts[1], "");
+        Reply reply = server.request(parts[0], parts[1], "");
 
         assertThat(reply.status()).isIn(404, 405);
         assertThat(reply.hasHeader("Access-Control-Allow-Origin")).isFalse();
     }
 
     @Test
-    void refusesWithoutAMajority() throws IOException {
+    void metricsEndpointReturns503WithoutQuorum() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.log.failReads(new ReadUnavailableException("n2 and n3 do not answer"));
 
@@ -287,19 +287,19 @@ class ApiV1Test extends SharedServer {
     }
 
     @Test
-    void isServedBelowThePrefix() throws IOException {
-        try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
+    void servesApiUnderRoutePrefix() throws IOException {
+        try (TestServer prefixed = TestServer.builder().routePrefix("/pg").start()) {
             assertThat(prefixed.get("/pg/api/v1/metrics").text()).isEqualTo("{\"status\":\"success\",\"data\":[]}");
-            assertThat(prefixed.ask("OPTIONS", "/pg/api/v1/x", "").status()).isEqualTo(200);
+            assertThat(prefixed.request("OPTIONS", "/pg/api/v1/x", "").status()).isEqualTo(200);
             assertThat(prefixed.get("/api/v1/metrics").status()).isEqualTo(404);
         }
     }
 
     @Test
-    void countsRequestsByTheHandlerNamesOfThePushgateway() throws IOException {
+    void countsRequestsWithPushgatewayHandlerLabels() throws IOException {
         server.get(METRICS);
         server.get("/api/v1/status");
-        server.ask("OPTIONS", "/api/v1/x", "");
+        server.request("OPTIONS", "/api/v1/x", "");
 
         await().untilAsserted(
                         () -> assertThat(server.get("/metrics?collect[]=node").text())
@@ -315,7 +315,7 @@ class ApiV1Test extends SharedServer {
                 .toString();
     }
 
-    private static Arguments shown(String name, MetricFamily.Builder family, String expected) {
+    private static Arguments familyCase(String name, MetricFamily.Builder family, String expected) {
         return Arguments.arguments(name, family.build(), expected);
     }
 

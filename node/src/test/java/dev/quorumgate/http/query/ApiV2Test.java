@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
 import dev.quorumgate.http.TestServer;
@@ -64,13 +64,13 @@ class ApiV2Test extends SharedServer {
             sort=last_failure&order=asc             | etl-a:eu etl-b:us web:
             limit=2                                 | etl-a:eu etl-b:us
             """)
-    void listsGroups(String query, String expected) throws IOException {
+    void filtersAndSortsGroups(String query, String expected) throws IOException {
         server.put("/metrics/job/etl-b/zone/us", "m 1\nn{l=\"a longer label\"} 1\n");
         server.put("/metrics/job/web", "m 1\nn 1\no{l=\"" + "x".repeat(200) + "\"} 1\n");
         server.put("/metrics/job/etl-a/zone/eu", "m 1\n");
         server.put("/metrics/job/web", "m 1 1\n");
 
-        JsonNode page = json(server.get(GROUPS + "?" + encoded(query)), 200);
+        JsonNode page = parseJson(server.get(GROUPS + "?" + encodeQuery(query)), 200);
 
         List<String> groups = new ArrayList<>();
         page.get("groups")
@@ -83,25 +83,25 @@ class ApiV2Test extends SharedServer {
 
     @ParameterizedTest(name = "sort={0}")
     @CsvSource({"key", "age", "size", "last_failure"})
-    void givesEachGroupOnceInPages(String sort) throws IOException {
+    void paginationReturnsEachGroupOnce(String sort) throws IOException {
         for (int i = 0; i < 25; i++) {
             server.put("/metrics/job/j" + i % 5 + "/i/" + i, "m 1\n" + (i % 3 == 0 ? "n 1\n" : ""));
         }
-        List<String> whole = new ArrayList<>();
-        json(server.get(GROUPS + "?sort=" + sort), 200).get("groups").forEach(group -> whole.add(path(group)));
+        List<String> unpaged = new ArrayList<>();
+        parseJson(server.get(GROUPS + "?sort=" + sort), 200).get("groups").forEach(group -> unpaged.add(path(group)));
 
         List<String> paged = new ArrayList<>();
         String cursor = "";
         do {
-            JsonNode page = json(server.get(GROUPS + "?sort=" + sort + "&limit=4" + cursor), 200);
+            JsonNode page = parseJson(server.get(GROUPS + "?sort=" + sort + "&limit=4" + cursor), 200);
             page.get("groups").forEach(group -> paged.add(path(group)));
             cursor = page.has("next_cursor")
                     ? "&cursor=" + page.get("next_cursor").asText()
                     : "";
         } while (!cursor.isEmpty());
 
-        assertThat(whole).hasSize(25).doesNotHaveDuplicates();
-        assertThat(paged).isEqualTo(whole);
+        assertThat(unpaged).hasSize(25).doesNotHaveDuplicates();
+        assertThat(paged).isEqualTo(unpaged);
     }
 
     @Test
@@ -109,11 +109,11 @@ class ApiV2Test extends SharedServer {
         for (String job : List.of("a", "b", "c")) {
             server.put("/metrics/job/" + job, "");
         }
-        JsonNode first = json(server.get(GROUPS + "?limit=1"), 200);
+        JsonNode first = parseJson(server.get(GROUPS + "?limit=1"), 200);
         server.delete("/metrics/job/a");
         server.put("/metrics/job/A", "");
 
-        JsonNode second = json(
+        JsonNode second = parseJson(
                 server.get(
                         GROUPS + "?limit=1&cursor=" + first.get("next_cursor").asText()),
                 200);
@@ -121,7 +121,7 @@ class ApiV2Test extends SharedServer {
         assertThat(path(second.get("groups").get(0))).isEqualTo("/job/b");
     }
 
-    static Stream<Arguments> errors() {
+    static Stream<Arguments> invalidQueries() {
         return Stream.of(
                 Arguments.of("limit=1001", "limit", "limit: expected a whole number from 1 to 1000, got \"1001\""),
                 Arguments.of("limit=1&limit=2", "limit", "limit occurs 2 times; use it once"),
@@ -154,12 +154,12 @@ class ApiV2Test extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("errors")
-    void explainsWhatIsWrongWithAQuery(String query, String parameter, String detail) throws IOException {
-        Reply reply = server.get(GROUPS + "?" + encoded(query));
+    @MethodSource("invalidQueries")
+    void explainsInvalidQueryParameters(String query, String parameter, String detail) throws IOException {
+        Reply reply = server.get(GROUPS + "?" + encodeQuery(query));
 
         assertProblem(reply, 400, detail);
-        assertThat(json(reply, 400).get("parameter").asText()).isEqualTo(parameter);
+        assertThat(parseJson(reply, 400).get("parameter").asText()).isEqualTo(parameter);
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -171,8 +171,8 @@ class ApiV2Test extends SharedServer {
             GET    | /api/v2/groups/job/x/y | 400 | odd number of components in label string "/y"
             GET    | /api/v2/groups/job/x   | 404 | there is no group {job="x"}
             """)
-    void refusesByProblems(String method, String path, int status, String detail) throws IOException {
-        assertProblem(server.ask(method, path, ""), status, detail);
+    void returnsErrorsAsProblemDetails(String method, String path, int status, String detail) throws IOException {
+        assertProblem(server.request(method, path, ""), status, detail);
     }
 
     @Test
@@ -181,31 +181,31 @@ class ApiV2Test extends SharedServer {
                 List.of("/job/a%20b/x@base64/=", "/job@base64/YS9i/zone/%C3%A9", "/job/../".replace("..", "%2e%2E"))) {
             server.put("/metrics" + path, "m 1\n");
         }
-        JsonNode groups = json(server.get(GROUPS), 200).get("groups");
+        JsonNode groups = parseJson(server.get(GROUPS), 200).get("groups");
 
         assertThat(groups).hasSize(3);
         for (JsonNode group : groups) {
-            JsonNode one = json(server.get(GROUPS + path(group)), 200);
-            assertThat(one.get("labels")).isEqualTo(group.get("labels"));
+            JsonNode fetched = parseJson(server.get(GROUPS + path(group)), 200);
+            assertThat(fetched.get("labels")).isEqualTo(group.get("labels"));
         }
     }
 
     @Test
-    void reportsPathsThatIdentifyTheGroup() throws IOException {
+    void reportedPathsIdentifyGroupsWithUtf8LabelNames() throws IOException {
         List<String> names =
                 List.of("U__x_2e_", "x.", "a/b", "a@base64", "\udbff\udfff", "\ud83d\ude00 _", "1", "U__", "%41");
-        try (TestServer utf8 = TestServer.with().utf8Names().start()) {
+        try (TestServer utf8 = TestServer.builder().enableUtf8Names().start()) {
             for (String name : names) {
-                String push = one("a\",\"" + name + "\":\"v", "PUT", "");
+                String push = pushJson("a\",\"" + name + "\":\"v", "PUT", "");
                 assertThat(utf8.post(PUSH, "{\"pushes\":[" + push + "]}", JSON).status())
                         .isEqualTo(200);
             }
-            JsonNode groups = json(utf8.get(GROUPS), 200).get("groups");
+            JsonNode groups = parseJson(utf8.get(GROUPS), 200).get("groups");
 
             assertThat(groups).hasSize(names.size());
             for (JsonNode group : groups) {
-                JsonNode one = json(utf8.get(GROUPS + path(group)), 200);
-                assertThat(one.get("labels")).as(path(group)).isEqualTo(group.get("labels"));
+                JsonNode fetched = parseJson(utf8.get(GROUPS + path(group)), 200);
+                assertThat(fetched.get("labels")).as(path(group)).isEqualTo(group.get("labels"));
             }
         }
     }
@@ -215,22 +215,22 @@ class ApiV2Test extends SharedServer {
      * stored UTF-8 label name.
      */
     @Test
-    void reportsNoPathForAGroupWithoutOne() throws IOException {
+    void reportsNullPathForUtf8LabelNameWithoutUtf8Flag() throws IOException {
         server.log.append(TestPushes.put(TestPushes.key("a", "x.", "v"))).join();
         server.put("/metrics/job/a/U__x_2e_/v", "");
 
-        JsonNode groups = json(server.get(GROUPS), 200).get("groups");
+        JsonNode groups = parseJson(server.get(GROUPS), 200).get("groups");
 
         assertThat(groups.get(0).get("path").asText()).isEqualTo("/job/a/U__x_2e_/v");
         assertThat(groups.get(1).get("path").isNull()).isTrue();
     }
 
     @Test
-    void takesTheMembersFromTheLogAndBeforeThatFromFlags() throws IOException {
-        JsonNode running = json(server.get("/api/v2/cluster"), 200).get("members");
+    void listsMembersFromRaftOrFromFlagsDuringStartup() throws IOException {
+        JsonNode running = parseJson(server.get("/api/v2/cluster"), 200).get("members");
         Optional<RaftStatus> status = server.status;
         server.status = Optional.empty();
-        JsonNode starting = json(server.get("/api/v2/cluster"), 200).get("members");
+        JsonNode starting = parseJson(server.get("/api/v2/cluster"), 200).get("members");
         server.status = status;
 
         assertThat(running).hasSize(2);
@@ -241,16 +241,16 @@ class ApiV2Test extends SharedServer {
     }
 
     @Test
-    void isNotReadyWithoutAKnownLeader() throws IOException {
+    void reportsNotReadyWithoutKnownLeader() throws IOException {
         Optional<RaftStatus> status = server.status;
         server.status = Optional.of(
-                new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.empty(), 7, 41, 40, -1, TestServer.ADDRESSES));
-        JsonNode cluster = json(server.get("/api/v2/cluster"), 200);
+                new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.empty(), 7, 41, 40, -1, TestServer.RAFT_CONFIGURATION));
+        JsonNode cluster = parseJson(server.get("/api/v2/cluster"), 200);
         server.status = status;
 
         assertThat(cluster.get("ready").asBoolean()).isFalse();
         assertThat(cluster.get("unready_because").asText()).isEqualTo("this node has no known leader");
-        assertThat(json(server.get("/api/v2/cluster"), 200).get("ready").asBoolean())
+        assertThat(parseJson(server.get("/api/v2/cluster"), 200).get("ready").asBoolean())
                 .isTrue();
     }
 
@@ -259,7 +259,7 @@ class ApiV2Test extends SharedServer {
         server.put("/metrics/job/a", "# HELP m Text.\n# TYPE m gauge\nm{x=\"1\"} 1\nm{x=\"2\"} 2\n");
         server.put("/metrics/job/a", "m 1 1\n");
 
-        JsonNode group = json(server.get(GROUPS + "/job/a?metrics=true"), 200);
+        JsonNode group = parseJson(server.get(GROUPS + "/job/a?metrics=true"), 200);
 
         assertThat(group.get("push_time").asText()).isEqualTo("2023-11-14T22:13:20Z");
         assertThat(group.get("last_push_successful").asBoolean()).isFalse();
@@ -269,28 +269,28 @@ class ApiV2Test extends SharedServer {
         assertThat(group.get("series_count").asInt()).isEqualTo(2);
         assertThat(group.at("/families/0/help").asText()).isEqualTo("Text.");
         assertThat(group.at("/families/0/metrics/1/value").asText()).isEqualTo("2");
-        assertThat(json(server.get(GROUPS + "/job/a"), 200).at("/families/0").has("metrics"))
+        assertThat(parseJson(server.get(GROUPS + "/job/a"), 200).at("/families/0").has("metrics"))
                 .isFalse();
     }
 
     @Test
-    void deletesMatchingGroupsInOneStep() throws IOException {
+    void deletesMatchingGroupsWithSingleCommand() throws IOException {
         server.put("/metrics/job/a/i/1", "");
         server.put("/metrics/job/a/i/2", "");
         server.put("/metrics/job/b", "");
-        String selection = GROUPS + "?" + encoded("match=job=\"a\"");
+        String selection = GROUPS + "?" + encodeQuery("match=job=\"a\"");
 
-        JsonNode trial = json(server.delete(selection + "&dry_run=true&expected_count=2"), 200);
-        JsonNode mismatch = json(server.delete(selection + "&expected_count=3"), 409);
-        int before = server.log.latest().byKey().size();
-        JsonNode done = json(server.delete(selection + "&expected_count=2"), 200);
+        JsonNode dryRun = parseJson(server.delete(selection + "&dry_run=true&expected_count=2"), 200);
+        JsonNode mismatch = parseJson(server.delete(selection + "&expected_count=3"), 409);
+        int before = server.log.latestView().byKey().size();
+        JsonNode done = parseJson(server.delete(selection + "&expected_count=2"), 200);
 
-        assertThat(trial.get("matching").asInt()).isEqualTo(2);
-        assertThat(trial.get("groups")).hasSize(2);
+        assertThat(dryRun.get("matching").asInt()).isEqualTo(2);
+        assertThat(dryRun.get("groups")).hasSize(2);
         assertThat(mismatch.get("matching").asInt()).isEqualTo(2);
         assertThat(before).isEqualTo(3);
         assertThat(done.get("deleted").asInt()).isEqualTo(2);
-        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(1);
         assertThat(server.log.commands())
                 .as("a wrong count is refused before the log")
                 .filteredOn(Command.DeleteMatching.class::isInstance)
@@ -300,17 +300,17 @@ class ApiV2Test extends SharedServer {
     /** A very long label value exceeds the matching limit at once, so the test does not wait for a slow match. */
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource({"GET,", "DELETE,&dry_run=true", "DELETE,"})
-    void refusesPatternsThatTakeTooLong(String method, String more) throws IOException {
+    void rejectsTooExpensiveRegexMatchers(String method, String extraQuery) throws IOException {
         server.put("/metrics/job/" + "a".repeat(500_000), "");
         int commands = server.log.commands().size();
-        String query = encoded("match=job=~\"(?:a?){480}z\"");
+        String query = encodeQuery("match=job=~\"(?:a?){480}z\"");
 
-        Reply reply = server.ask(method, GROUPS + "?" + query + (more == null ? "" : more), "");
+        Reply reply = server.request(method, GROUPS + "?" + query + (extraQuery == null ? "" : extraQuery), "");
 
         assertProblem(reply, 400, "the patterns take too long to match: ");
-        assertThat(json(reply, 400).get("parameter").asText()).isEqualTo("match");
+        assertThat(parseJson(reply, 400).get("parameter").asText()).isEqualTo("match");
         assertThat(server.log.commands()).hasSize(commands);
-        assertThat(json(server.get(GROUPS + "?" + query + encoded("&match=job=\"b\"")), 200)
+        assertThat(parseJson(server.get(GROUPS + "?" + query + encodeQuery("&match=job=\"b\"")), 200)
                         .get("total")
                         .asInt())
                 .isZero();
@@ -318,25 +318,25 @@ class ApiV2Test extends SharedServer {
 
     /** When the deletion is applied, the state may contain groups that the receiving node had not yet seen. */
     @Test
-    void reportsADeleteThatTimedOut() throws IOException {
-        server.log.hold();
-        CompletableFuture<Reply> push = asking("PUT", "/metrics/job/" + "a".repeat(500_000));
-        await().until(() -> server.log.heldCount() == 1);
-        CompletableFuture<Reply> delete = asking("DELETE", GROUPS + "?" + encoded("match=job=~\"(?:a?){480}z\""));
-        await().until(() -> server.log.heldCount() == 2);
+    void rejectsDeleteWhoseRegexIsTooExpensiveAtApplyTime() throws IOException {
+        server.log.holdCommandsAndReads();
+        CompletableFuture<Reply> push = requestAsync("PUT", "/metrics/job/" + "a".repeat(500_000));
+        await().until(() -> server.log.pendingCount() == 1);
+        CompletableFuture<Reply> delete = requestAsync("DELETE", GROUPS + "?" + encodeQuery("match=job=~\"(?:a?){480}z\""));
+        await().until(() -> server.log.pendingCount() == 2);
         server.log.release();
 
         assertThat(push.join().status()).isEqualTo(200);
         assertProblem(delete.join(), 400, "the patterns take too long to match: ");
-        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(1);
     }
 
     /** Sends a request on a new thread, because the common pool may have only one thread on two cores. */
-    private static CompletableFuture<Reply> asking(String method, String target) {
+    private static CompletableFuture<Reply> requestAsync(String method, String target) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return server.ask(method, target, "");
+                        return server.request(method, target, "");
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -357,19 +357,19 @@ class ApiV2Test extends SharedServer {
             match=job=~"[a-z0-9_-]+"&match=zone!~"eu"
             dry_run=true
             """)
-    void deletesEverythingOnlyWhenTold(String query) throws IOException {
+    void deletingAllGroupsRequiresAllParameter(String query) throws IOException {
         server.put("/metrics/job/a", "");
 
-        Reply reply = server.delete(GROUPS + "?" + encoded(query));
+        Reply reply = server.delete(GROUPS + "?" + encodeQuery(query));
 
-        assertThat(json(reply, 400).get("detail").asText()).contains("or set all=true");
-        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
+        assertThat(parseJson(reply, 400).get("detail").asText()).contains("or set all=true");
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(1);
     }
 
     @ParameterizedTest(name = "DELETE {0}")
     @ValueSource(strings = {"all=true", "match=job!=\"\"&all=true"})
-    void deletesEverythingOnlyWhereTheAdminApiIs(String query) throws IOException {
-        String target = GROUPS + "?" + encoded(query);
+    void deletingAllGroupsRequiresAdminApi(String query) throws IOException {
+        String target = GROUPS + "?" + encodeQuery(query);
         server.put("/metrics/job/a", "");
 
         assertProblem(
@@ -378,25 +378,25 @@ class ApiV2Test extends SharedServer {
                 "the matchers " + (query.contains("match") ? "{job!=\"\"}" : "{}")
                         + " select groups of any job, and deleting them needs a node with"
                         + " --web.enable-admin-api");
-        assertThat(json(server.delete(target + "&dry_run=true"), 200)
+        assertThat(parseJson(server.delete(target + "&dry_run=true"), 200)
                         .get("matching")
                         .asInt())
                 .isEqualTo(1);
-        assertThat(server.log.latest().byKey().size()).isEqualTo(1);
-        try (TestServer admin = TestServer.with().adminApi().start()) {
+        assertThat(server.log.latestView().byKey().size()).isEqualTo(1);
+        try (TestServer admin = TestServer.builder().enableAdminApi().start()) {
             admin.put("/metrics/job/a", "");
 
-            assertThat(json(admin.delete(target), 200).get("deleted").asInt()).isEqualTo(1);
+            assertThat(parseJson(admin.delete(target), 200).get("deleted").asInt()).isEqualTo(1);
         }
     }
 
     @Test
-    void logsDeletesByMatchers() throws IOException {
+    void writesAuditLogForDeleteByMatchers() throws IOException {
         server.put("/metrics/job/a/i/1", "");
         server.put("/metrics/job/a/i/2", "");
-        try (Logs logs = Logs.open(Level.INFO, AuditLog.class)) {
-            server.delete(GROUPS + "?" + encoded("match=job=\"a\"&dry_run=true"));
-            server.delete(GROUPS + "?" + encoded("match=job=\"a\""));
+        try (LogCapture logs = LogCapture.open(Level.INFO, AuditLog.class)) {
+            server.delete(GROUPS + "?" + encodeQuery("match=job=\"a\"&dry_run=true"));
+            server.delete(GROUPS + "?" + encodeQuery("match=job=\"a\""));
 
             assertThat(logs.events()).singleElement().satisfies(event -> {
                 assertThat(event.getFormattedMessage()).isEqualTo("audit");
@@ -410,21 +410,21 @@ class ApiV2Test extends SharedServer {
     void deletesOneGroupAndReportsWhetherItExisted() throws IOException {
         server.put("/metrics/job/a", "");
 
-        assertThat(json(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
+        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
                 .isEqualTo(1);
-        assertThat(json(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
+        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
                 .isZero();
     }
 
     @Test
-    void pushesToAllGroupsOrNone() throws IOException {
+    void multiGroupPushIsAtomic() throws IOException {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\nold 1\n");
 
-        Reply good = push(one("a", "PUT", "# TYPE m gauge\\nm 2\\n"), one("b", "POST", "# TYPE m gauge\\nm 3\\n"));
-        Reply bad = push(one("c", "PUT", "n 1\\n"), one("d", "PUT", "# TYPE m counter\\nm 4\\n"));
+        Reply good = push(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\n"), pushJson("b", "POST", "# TYPE m gauge\\nm 3\\n"));
+        Reply bad = push(pushJson("c", "PUT", "n 1\\n"), pushJson("d", "PUT", "# TYPE m counter\\nm 4\\n"));
 
-        assertThat(json(good, 200).get("accepted").asBoolean()).isTrue();
-        JsonNode problem = json(bad, 400);
+        assertThat(parseJson(good, 200).get("accepted").asBoolean()).isTrue();
+        JsonNode problem = parseJson(bad, 400);
         assertThat(problem.get("push").asInt()).isEqualTo(1);
         assertThat(problem.at("/group/job").asText()).isEqualTo("d");
         assertThat(problem.get("detail").asText())
@@ -436,13 +436,13 @@ class ApiV2Test extends SharedServer {
     }
 
     @Test
-    void checksAPushWithoutStoringIt() throws IOException {
+    void dryRunValidatesPushWithoutStoring() throws IOException {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\nold 1\n");
         int commands = server.log.commands().size();
 
         JsonNode good =
-                json(tried(one("a", "PUT", "# TYPE m gauge\\nm 2\\nnew 1\\n"), one("b", "POST", "x 1\\n")), 200);
-        JsonNode bad = json(tried(one("c", "PUT", "n 1\\n"), one("d", "PUT", "# TYPE m counter\\nm 4\\n")), 200);
+                parseJson(dryRunPush(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\nnew 1\\n"), pushJson("b", "POST", "x 1\\n")), 200);
+        JsonNode bad = parseJson(dryRunPush(pushJson("c", "PUT", "n 1\\n"), pushJson("d", "PUT", "# TYPE m counter\\nm 4\\n")), 200);
 
         assertThat(good.at("/results/0").toString())
                 .endsWith("\"status\":\"accepted\",\"creates_group\":false,\"added_families\":[\"new\"],"
@@ -502,34 +502,34 @@ class ApiV2Test extends SharedServer {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("badPushes")
-    void explainsWhatIsWrongWithPushes(String name, String body, String detail) throws IOException {
-        JsonNode problem = json(server.post(PUSH, body, JSON), 400);
+    void explainsInvalidPushRequests(String name, String body, String detail) throws IOException {
+        JsonNode problem = parseJson(server.post(PUSH, body, JSON), 400);
 
         assertThat(problem.get("detail").asText()).startsWith(detail);
-        assertThat(server.log.latest().byName().get("m")).isNull();
+        assertThat(server.log.latestView().byName().get("m")).isNull();
     }
 
     /**
      * Each push is within the size limit, but the combined size of all pushes with their grouping labels must also fit.
      */
     @Test
-    void limitsTheLabelsOfAllPushesTogether() throws IOException {
+    void limitsGroupingLabelBytesAcrossPushesOfRequest() throws IOException {
         StringBuilder body = new StringBuilder();
         for (int i = 0; i < 900; i++) {
             body.append("m{i=\\\"").append(i).append("\\\"} 1\\n");
         }
         String[] pushes = Stream.of("a", "b", "c")
-                .map(job -> one(job + "\",\"zone\":\"" + "\u00e9".repeat(500), "PUT", body.toString()))
+                .map(job -> pushJson(job + "\",\"zone\":\"" + "\u00e9".repeat(500), "PUT", body.toString()))
                 .toArray(String[]::new);
 
-        JsonNode problem = json(tried(pushes), 413);
+        JsonNode problem = parseJson(dryRunPush(pushes), 413);
 
         assertThat(problem.get("detail").asText())
                 .isEqualTo("the grouping labels have 1008 bytes, on each of 900 metrics, after 1814400 bytes in the"
                         + " preceding pushes; the total is limited to 2097152; push less at a time, or raise"
                         + " --push.max-body-size");
         assertThat(problem.get("push").asInt()).isEqualTo(2);
-        assertThat(json(tried(pushes[0], pushes[1]), 200).get("accepted").asBoolean())
+        assertThat(parseJson(dryRunPush(pushes[0], pushes[1]), 200).get("accepted").asBoolean())
                 .isTrue();
     }
 
@@ -537,11 +537,11 @@ class ApiV2Test extends SharedServer {
         return server.post(PUSH, "{\"pushes\":[" + String.join(",", pushes) + "]}", JSON);
     }
 
-    private static Reply tried(String... pushes) throws IOException {
+    private static Reply dryRunPush(String... pushes) throws IOException {
         return server.post(PUSH + "?dry_run=true", "{\"pushes\":[" + String.join(",", pushes) + "]}", JSON);
     }
 
-    private static String one(String job, String method, String body) {
+    private static String pushJson(String job, String method, String body) {
         return "{\"labels\":{\"job\":\"" + job + "\"},\"method\":\"" + method + "\",\"body\":\"" + body + "\"}";
     }
 
@@ -550,18 +550,18 @@ class ApiV2Test extends SharedServer {
     }
 
     private static void assertProblem(Reply reply, int status, String detail) throws IOException {
-        JsonNode problem = json(reply, status);
+        JsonNode problem = parseJson(reply, status);
         assertThat(reply.header("Content-Type")).isEqualTo("application/problem+json");
         assertThat(problem.get("detail").asText()).startsWith(detail);
     }
 
-    private static JsonNode json(Reply reply, int status) throws IOException {
+    private static JsonNode parseJson(Reply reply, int status) throws IOException {
         assertThat(reply.status()).as(reply.text()).isEqualTo(status);
         return MAPPER.readTree(reply.text());
     }
 
     /** URL-encodes the parameter values of a query string. */
-    private static String encoded(String query) {
+    private static String encodeQuery(String query) {
         List<String> parameters = new ArrayList<>();
         for (String parameter : (query == null ? "" : query).split("&", -1)) {
             int equals = parameter.indexOf('=');

@@ -21,7 +21,7 @@ class JobsApiTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = TestServer.with().start().live();
+        server = TestServer.builder().start().useRealTime();
     }
 
     @AfterEach
@@ -30,16 +30,16 @@ class JobsApiTest {
     }
 
     @Test
-    void listsProblemsFirstAndThenTheNewest() throws IOException {
+    void listsFailingAndOverdueJobsFirstThenNewest() throws IOException {
         for (int hours = 9; hours >= 0; hours--) {
             Instant time = Instant.now().minus(Duration.ofHours(hours));
             server.log.useClock(() -> time);
             server.put("/metrics/job/" + (hours > 4 ? "stopped" : "hourly") + "/run/" + hours, "m 1\n");
         }
-        server.live().put("/metrics/job/typo", "m one\n");
+        server.useRealTime().put("/metrics/job/typo", "m one\n");
         server.put("/metrics/job/young", "m 1\n");
 
-        assertThat(states()).containsExactly("typo failing", "stopped overdue", "young new", "hourly ok");
+        assertThat(fetchJobStates()).containsExactly("typo failing", "stopped overdue", "young new", "hourly ok");
         JsonNode stopped = get("jobs?state=overdue").at("/jobs/0");
         assertThat(stopped.get("group_count").asInt()).isEqualTo(5);
         assertThat(stopped.at("/schedule/interval_seconds").asInt()).isBetween(3600, 3610);
@@ -47,7 +47,7 @@ class JobsApiTest {
     }
 
     @Test
-    void theFirstRunOnManyHostsIsNoSchedule() throws IOException {
+    void learnsNoScheduleFromFirstRunOnManyHosts() throws IOException {
         for (int host = 0; host < 10; host++) {
             Instant time = Instant.now().minusSeconds(3600 - 10L * host);
             server.log.useClock(() -> time);
@@ -55,41 +55,41 @@ class JobsApiTest {
             server.put("/metrics/job/loop", "m 1\n");
         }
 
-        assertThat(states()).containsExactly("loop overdue", "fleet new");
+        assertThat(fetchJobStates()).containsExactly("loop overdue", "fleet new");
     }
 
     @Test
-    void onlyAPushToTheSameGroupEndsAFailure() throws IOException {
+    void onlyPushToSameGroupClearsFailure() throws IOException {
         server.put("/metrics/job/a/i/1", "m one\n");
         server.put("/metrics/job/a/i/2", "m 1\n");
-        assertThat(states()).containsExactly("a failing");
+        assertThat(fetchJobStates()).containsExactly("a failing");
 
         server.put("/metrics/job/a/i/1", "m 1\n");
 
-        assertThat(states()).containsExactly("a new");
+        assertThat(fetchJobStates()).containsExactly("a new");
     }
 
     @Test
-    void aDeletionEndsAFailure() throws IOException {
+    void groupDeletionClearsFailure() throws IOException {
         server.put("/metrics/job/a", "m 1 1700000000\n");
-        assertThat(states()).containsExactly("a failing");
+        assertThat(fetchJobStates()).containsExactly("a failing");
 
         server.delete("/metrics/job/a");
 
-        assertThat(states()).isEmpty();
+        assertThat(fetchJobStates()).isEmpty();
     }
 
     @Test
-    void anOutageIsListedButIsNoFaultOfTheJob() throws IOException {
+    void pushRejectedDuringOutageIsListedButDoesNotFailJob() throws IOException {
         server.log.failAppends(new NotAppendedException("no leader"));
         server.put("/metrics/job/a", "m 1\n");
 
         assertThat(get("refused-pushes?job=a").findValuesAsText("status")).containsExactly("503");
-        assertThat(states()).isEmpty();
+        assertThat(fetchJobStates()).isEmpty();
     }
 
     @Test
-    void showsTheOffendingLineAsText() throws IOException {
+    void showsInvalidLineOfRefusedPushHtmlEscaped() throws IOException {
         String tag = server.get("/refused").header("ETag");
         server.put("/metrics/job/%3Cscript%3E", "m one\n");
         server.put("/metrics/job/%3Cscript%3E", "m 1\nn <script>\n");
@@ -108,7 +108,7 @@ class JobsApiTest {
     }
 
     @Test
-    void theTrashListsOnlyWhatCanBeRestored() throws IOException {
+    void trashListsOnlyRestorableGroups() throws IOException {
         for (int hours : new int[] {25, 3, 2, 0}) {
             server.log.useClock(() -> Instant.now().minus(Duration.ofHours(hours)));
             server.put("/metrics/job/j" + hours, "m" + hours + " 1\n");
@@ -122,10 +122,10 @@ class JobsApiTest {
         assertThat(server.post("/api/v2/trash/restore?search=m3", "").text()).contains("\"restored\":1");
         assertThat(server.post("/api/v2/trash/restore?search=j2", "").text())
                 .contains("\"restored\":0,\"pushed_again\":1");
-        assertThat(states()).containsExactly("j2 new", "j3 new");
+        assertThat(fetchJobStates()).containsExactly("j2 new", "j3 new");
     }
 
-    private List<String> states() throws IOException {
+    private List<String> fetchJobStates() throws IOException {
         List<String> states = new ArrayList<>();
         get("jobs")
                 .get("jobs")

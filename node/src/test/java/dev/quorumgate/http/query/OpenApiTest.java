@@ -48,62 +48,62 @@ class OpenApiTest extends SharedServer {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final JsonSchemaFactory FACTORY = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
 
-    private final JsonNode file = read("/openapi.json");
+    private final JsonNode spec = readJsonResource("/openapi.json");
 
     /**
-     * The ping paths, which are outside {@code /api/v2} and return plain text. They are removed from {@link #file} and
+     * The ping paths, which are outside {@code /api/v2} and return plain text. They are removed from {@link #spec} and
      * checked separately.
      */
-    private final Map<String, JsonNode> pings = takeOut("/ping/job/{job}", "/ping/job/{job}/{report}");
+    private final Map<String, JsonNode> pings = removePaths("/ping/job/{job}", "/ping/job/{job}/{report}");
 
-    private final Set<String> asked = new TreeSet<>();
+    private final Set<String> covered = new TreeSet<>();
 
     @Test
     void describesEachPathAndMethodOfTheServer() throws IOException {
         Map<String, String> described = new TreeMap<>();
-        file.get("paths").fields().forEachRemaining(path -> {
+        spec.get("paths").fields().forEachRemaining(path -> {
             Set<String> methods = new TreeSet<>(Set.of("OPTIONS"));
             path.getValue().fieldNames().forEachRemaining(name -> methods.add(name.toUpperCase(Locale.ROOT)));
             methods.remove("PARAMETERS");
             described.put(path.getKey(), String.join(", ", methods));
         });
 
-        assertThat(served()).isEqualTo(described);
+        assertThat(servedMethodsByPath()).isEqualTo(described);
 
         for (Map.Entry<String, String> path : described.entrySet()) {
-            Reply reply = server.ask("OPTIONS", BASE + path.getKey().replace("{job}", "x"), "");
+            Reply reply = server.request("OPTIONS", BASE + path.getKey().replace("{job}", "x"), "");
             assertThat(reply.status()).as(path.getKey()).isEqualTo(200);
             assertThat(reply.header("Allow")).as(path.getKey()).isEqualTo(path.getValue());
         }
     }
 
     @Test
-    void describesEachAnswer() throws IOException {
-        askAboutGroups();
-        askForDeletions();
-        askForDeletionsOfSeries();
-        askForPushes();
-        askForRetirements();
-        askAboutJobs();
-        askAboutTheTrash();
-        askTheNode();
-        askUnderRules();
+    void describesEveryResponseAndParameter() throws IOException {
+        exerciseGroupQueries();
+        exerciseGroupDeletions();
+        exerciseSeriesDeletions();
+        exercisePushes();
+        exerciseJobRetirement();
+        exerciseJobQueries();
+        exerciseTrashEndpoints();
+        exerciseStatusEndpoints();
+        exerciseApiWithRules();
 
-        assertThat(asked).isEqualTo(promised());
+        assertThat(covered).isEqualTo(documentedCases());
     }
 
     @Test
-    void describesThePings() throws IOException {
+    void describesPingEndpoints() throws IOException {
         for (Map.Entry<String, JsonNode> path : pings.entrySet()) {
             URI base = URI.create(BASE + "/openapi.json")
                     .resolve(path.getValue().at("/servers/0/url").asText());
             assertThat(base).hasPath("/");
             String target = path.getKey().replace("{job}", "x").replace("{report}", "1");
-            assertThat(server.ask("OPTIONS", target, "").header("Allow")).isEqualTo("GET, OPTIONS, POST, PUT");
+            assertThat(server.request("OPTIONS", target, "").header("Allow")).isEqualTo("GET, OPTIONS, POST, PUT");
             for (String method : List.of("get", "post", "put")) {
                 assertThat(path.getValue().path(method).path("responses").has("200"))
                         .isTrue();
-                Reply reply = server.ask(method.toUpperCase(Locale.ROOT), target + "?rid=" + method, "");
+                Reply reply = server.request(method.toUpperCase(Locale.ROOT), target + "?rid=" + method, "");
                 assertThat(reply.status()).as(reply.text()).isEqualTo(200);
                 assertThat(reply.header("Content-Type")).startsWith("text/plain");
                 assertThat(reply.header("Ping-Body-Limit")).containsOnlyDigits();
@@ -111,21 +111,21 @@ class OpenApiTest extends SharedServer {
         }
     }
 
-    private Map<String, JsonNode> takeOut(String... paths) {
-        Map<String, JsonNode> taken = new TreeMap<>();
+    private Map<String, JsonNode> removePaths(String... paths) {
+        Map<String, JsonNode> removed = new TreeMap<>();
         for (String path : paths) {
-            taken.put(path, ((ObjectNode) file.get("paths")).remove(path));
+            removed.put(path, ((ObjectNode) spec.get("paths")).remove(path));
         }
-        return taken;
+        return removed;
     }
 
     @Test
-    void reportsItsAddress() throws IOException {
+    void serverUrlIncludesRoutePrefix() throws IOException {
         assertThat(MAPPER.readTree(server.get(BASE + "/openapi.json").text())
                         .at("/servers/0/url")
                         .asText())
                 .isEqualTo("/api/v2");
-        try (TestServer prefixed = TestServer.with().routePrefix("/pg").start()) {
+        try (TestServer prefixed = TestServer.builder().routePrefix("/pg").start()) {
             JsonNode served =
                     MAPPER.readTree(prefixed.get("/pg/api/v2/openapi.json").text());
             assertThat(served.at("/servers/0/url").asText()).isEqualTo("/pg/api/v2");
@@ -134,7 +134,7 @@ class OpenApiTest extends SharedServer {
         }
     }
 
-    private void askAboutGroups() throws IOException {
+    private void exerciseGroupQueries() throws IOException {
         server.put("/metrics/job/x/zone/eu", "# HELP m Text.\n# TYPE m counter\nm 1\n");
         server.put("/metrics/job/x/zone/eu", "m 1 1\n");
         server.put("/metrics/job/y", "");
@@ -145,10 +145,10 @@ class OpenApiTest extends SharedServer {
                 .setSchema(0)
                 .addPositiveSpan(BucketSpan.newBuilder().setOffset(0).setLength(1))
                 .addPositiveDelta(1);
-        server.ask(
+        server.request(
                 "PUT",
                 "/metrics/job/native",
-                Bytes.delimited(MetricFamily.newBuilder()
+                Bytes.encodeDelimited(MetricFamily.newBuilder()
                         .setName("n")
                         .setType(MetricType.HISTOGRAM)
                         .addMetric(Metric.newBuilder().setHistogram(histogram))
@@ -164,182 +164,182 @@ class OpenApiTest extends SharedServer {
                 s_sum 1
                 s_count 1
                 """);
-        JsonNode page = ask("GET", "/groups", "?match=job%3D~%22.%2B%22&q=X&sort=key&order=asc&limit=1", "", 200);
+        JsonNode page = request("GET", "/groups", "?match=job%3D~%22.%2B%22&q=X&sort=key&order=asc&limit=1", "", 200);
         assertThat(page.get("total").asInt()).isEqualTo(1);
-        JsonNode first = ask("GET", "/groups", "?sort=size&limit=1", "", 200);
-        ask("GET", "/groups", "?sort=size&cursor=" + first.get("next_cursor").asText(), "", 200);
-        ask("GET", "/groups", "?limit=0", "", 400);
+        JsonNode first = request("GET", "/groups", "?sort=size&limit=1", "", 200);
+        request("GET", "/groups", "?sort=size&cursor=" + first.get("next_cursor").asText(), "", 200);
+        request("GET", "/groups", "?limit=0", "", 400);
         for (String group : List.of("x/zone/eu", "y", "never", "native", "all")) {
-            ask("GET", "/groups/job/{job}", group, "?metrics=true", 200);
-            ask("GET", "/groups/job/{job}", group, "", 200);
+            request("GET", "/groups/job/{job}", group, "?metrics=true", 200);
+            request("GET", "/groups/job/{job}", group, "", 200);
         }
-        ask("GET", "/groups/job/{job}", "x/zone", "", 400);
-        ask("GET", "/groups/job/{job}", "none", "", 404);
+        request("GET", "/groups/job/{job}", "x/zone", "", 400);
+        request("GET", "/groups/job/{job}", "none", "", 404);
         server.log.failReads(new ReadUnavailableException("n2 does not answer"));
-        ask("GET", "/groups", "", "", 503);
-        ask("GET", "/groups/job/{job}", "x", "", 503);
-        server.log.healReads();
+        request("GET", "/groups", "", "", 503);
+        request("GET", "/groups/job/{job}", "x", "", 503);
+        server.log.stopFailingReads();
     }
 
-    private void askForDeletions() throws IOException {
-        ask("DELETE", "/groups", "?match=job=%22y%22&dry_run=true&expected_count=1", "", 200);
-        ask("DELETE", "/groups", "?match=job=%22y%22&expected_count=2", "", 409);
-        ask("DELETE", "/groups", "?match=job=%22y%22&dry_run=true&expected_count=2", "", 409);
-        ask("DELETE", "/groups", "?match=job=%22y%22", "", 200);
-        ask("DELETE", "/groups", "", "", 400);
-        ask("DELETE", "/groups", "?all=true&dry_run=true", "", 200);
-        ask("DELETE", "/groups", "?all=true", "", 403);
-        ask("DELETE", "/groups/job/{job}", "never", "", 200);
-        ask("DELETE", "/groups/job/{job}", "x/zone", "", 400);
-        check("DELETE", "/groups/job/{job}", server.delete(BASE + "/groups/job/x", "Sec-Fetch-Site: cross-site"), 403);
+    private void exerciseGroupDeletions() throws IOException {
+        request("DELETE", "/groups", "?match=job=%22y%22&dry_run=true&expected_count=1", "", 200);
+        request("DELETE", "/groups", "?match=job=%22y%22&expected_count=2", "", 409);
+        request("DELETE", "/groups", "?match=job=%22y%22&dry_run=true&expected_count=2", "", 409);
+        request("DELETE", "/groups", "?match=job=%22y%22", "", 200);
+        request("DELETE", "/groups", "", "", 400);
+        request("DELETE", "/groups", "?all=true&dry_run=true", "", 200);
+        request("DELETE", "/groups", "?all=true", "", 403);
+        request("DELETE", "/groups/job/{job}", "never", "", 200);
+        request("DELETE", "/groups/job/{job}", "x/zone", "", 400);
+        validate("DELETE", "/groups/job/{job}", server.delete(BASE + "/groups/job/x", "Sec-Fetch-Site: cross-site"), 403);
         for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
             server.log.failAppends(failure.getValue());
-            ask("DELETE", "/groups", "?match=job=%22x%22", "", failure.getKey());
-            ask("DELETE", "/groups/job/{job}", "x", "", failure.getKey());
+            request("DELETE", "/groups", "?match=job=%22x%22", "", failure.getKey());
+            request("DELETE", "/groups/job/{job}", "x", "", failure.getKey());
         }
         server.log.clear();
     }
 
-    private void askForPushes() throws IOException {
+    private void exercisePushes() throws IOException {
         String good = "{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"},"
                 + "{\"labels\":{\"job\":\"b\"},\"method\":\"POST\",\"content_type\":\"text/plain\",\"body_base64\":\""
                 + Base64.getEncoder().encodeToString(Bytes.utf8("m 2\n")) + "\"}]}";
-        assertThat(problems(file.at("/components/schemas/Pushes"), good)).isEmpty();
-        ask("POST", "/push", "?dry_run=true", good, 200);
-        ask("POST", "/push", "", good, 200);
+        assertThat(findSchemaViolations(spec.at("/components/schemas/Pushes"), good)).isEmpty();
+        request("POST", "/push", "?dry_run=true", good, 200);
+        request("POST", "/push", "", good, 200);
         String duplicate =
                 "{\"pushes\":[{\"labels\":{\"job\":\"c\"},\"method\":\"PUT\",\"body\":\"# TYPE m summary\\nm 1\\n\"}]}";
-        JsonNode refused = ask("POST", "/push", "?dry_run=true", duplicate, 200);
+        JsonNode refused = request("POST", "/push", "?dry_run=true", duplicate, 200);
         assertThat(refused.get("accepted").asBoolean()).isFalse();
-        ask("POST", "/push", "", duplicate, 400);
-        ask("POST", "/push", "", "{}", 400);
-        ask("POST", "/push", "", "{\"pushes\":\"" + "x".repeat(TestServer.BODY_BYTES_MAX) + "\"}", 413);
-        check("POST", "/push", server.post(BASE + "/push", good), 415);
-        check("POST", "/push", server.post(BASE + "/push", good, "Origin: http://evil"), 403);
+        request("POST", "/push", "", duplicate, 400);
+        request("POST", "/push", "", "{}", 400);
+        request("POST", "/push", "", "{\"pushes\":\"" + "x".repeat(TestServer.BODY_BYTES_MAX) + "\"}", 413);
+        validate("POST", "/push", server.post(BASE + "/push", good), 415);
+        validate("POST", "/push", server.post(BASE + "/push", good, "Origin: http://evil"), 403);
         for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
             server.log.failAppends(failure.getValue());
-            ask("POST", "/push", "", good, failure.getKey());
+            request("POST", "/push", "", good, failure.getKey());
         }
         server.log.failAppends(new StoreFullException("the disk of n1 is nearly full"));
-        ask("POST", "/push", "", good, 507);
+        request("POST", "/push", "", good, 507);
         // Provoking 408 would take the whole idle timeout. PushBodyReadingTest covers it, with the same body reader.
-        asked.add("post /push 408");
+        covered.add("post /push 408");
     }
 
-    private void askForRetirements() throws IOException {
+    private void exerciseJobRetirement() throws IOException {
         server.log.clear();
         String path = "/jobs/retire";
         server.post("/ping/job/old/1?host=db-1&expected_every=1h&grace=5m", "disk full");
-        ask("GET", "/jobs", "?job=old", "", 200);
-        ask("POST", path, "?job=old&dry_run=true", "", 200);
-        ask("POST", path, "?job=old&expected_count=2", "", 409);
-        ask("POST", path, "?job=old&check=%7B%7D", "", 200);
-        ask("POST", path, "?job=old", "", 404);
-        ask("POST", path, "", "", 400);
-        check("POST", path, server.post(BASE + path + "?job=old", "", "Sec-Fetch-Site: cross-site"), 403);
+        request("GET", "/jobs", "?job=old", "", 200);
+        request("POST", path, "?job=old&dry_run=true", "", 200);
+        request("POST", path, "?job=old&expected_count=2", "", 409);
+        request("POST", path, "?job=old&check=%7B%7D", "", 200);
+        request("POST", path, "?job=old", "", 404);
+        request("POST", path, "", "", 400);
+        validate("POST", path, server.post(BASE + path + "?job=old", "", "Sec-Fetch-Site: cross-site"), 403);
         server.get("/ping/job/old");
         for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
             server.log.failAppends(failure.getValue());
-            ask("POST", path, "?job=old", "", failure.getKey());
+            request("POST", path, "?job=old", "", failure.getKey());
         }
     }
 
-    private void askAboutJobs() throws IOException {
+    private void exerciseJobQueries() throws IOException {
         server.log.clear();
         for (int run = 0; run < 5; run++) {
             server.put("/metrics/job/often", "m 1\n");
         }
-        server.live();
+        server.useRealTime();
         server.put("/metrics/job/broken", "m x\n");
         server.get("/ping/job/backup/start");
         server.post("/ping/job/backup/1", "disk full");
         server.get("/ping/job/backup/start");
-        assertThat(ask("GET", "/jobs", "", "", 200).findValues("last_output"))
+        assertThat(request("GET", "/jobs", "", "", 200).findValues("last_output"))
                 .anyMatch(output -> output.path("text").asText().equals("disk full"));
-        server.rules("rules: [{match: '{job=\"often\"}', expected_every: 1s, each_group: true},"
+        server.applyRules("rules: [{match: '{job=\"often\"}', expected_every: 1s, each_group: true},"
                 + " {match: '{job=\"nightly\"}', schedule: '0 3 * * *'}]");
-        assertThat(ask("GET", "/jobs", "", "", 200).findValuesAsText("cron")).containsExactly("0 3 * * *");
-        server.rules("rules: []");
-        ask("GET", "/jobs", "?job=often&search=often&state=overdue&sort=name&order=desc&offset=0&limit=1", "", 200);
-        ask("GET", "/jobs", "?state=late", "", 400);
-        ask("GET", "/refused-pushes", "?job=broken", "", 200);
-        ask("GET", "/refused-pushes", "?unknown=1", "", 400);
+        assertThat(request("GET", "/jobs", "", "", 200).findValuesAsText("cron")).containsExactly("0 3 * * *");
+        server.applyRules("rules: []");
+        request("GET", "/jobs", "?job=often&search=often&state=overdue&sort=name&order=desc&offset=0&limit=1", "", 200);
+        request("GET", "/jobs", "?state=late", "", 400);
+        request("GET", "/refused-pushes", "?job=broken", "", 200);
+        request("GET", "/refused-pushes", "?unknown=1", "", 400);
         server.log.failReads(new ReadUnavailableException("n2 does not answer"));
-        ask("GET", "/jobs", "", "", 503);
-        ask("GET", "/trash", "", "", 503);
-        server.log.healReads();
+        request("GET", "/jobs", "", "", 503);
+        request("GET", "/trash", "", "", 503);
+        server.log.stopFailingReads();
     }
 
-    private void askForDeletionsOfSeries() throws IOException {
+    private void exerciseSeriesDeletions() throws IOException {
         server.log.clear();
         String path = "/series/job/{job}";
         server.put("/metrics/job/s", "m 1\nn 1\n");
-        ask("DELETE", path, "s?match=m&dry_run=true", "", 200);
-        ask("DELETE", path, "s?match=m&exact=true&expected_count=1", "", 200);
-        ask("GET", "/trash", "", "", 200);
-        ask("DELETE", path, "s", "", 400);
-        ask("DELETE", path, "none?match=m", "", 404);
-        ask("DELETE", path, "s?match=n&expected_count=2", "", 409);
-        check("DELETE", path, server.delete(BASE + "/series/job/s?match=n", "Sec-Fetch-Site: cross-site"), 403);
+        request("DELETE", path, "s?match=m&dry_run=true", "", 200);
+        request("DELETE", path, "s?match=m&exact=true&expected_count=1", "", 200);
+        request("GET", "/trash", "", "", 200);
+        request("DELETE", path, "s", "", 400);
+        request("DELETE", path, "none?match=m", "", 404);
+        request("DELETE", path, "s?match=n&expected_count=2", "", 409);
+        validate("DELETE", path, server.delete(BASE + "/series/job/s?match=n", "Sec-Fetch-Site: cross-site"), 403);
         for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
             server.log.failAppends(failure.getValue());
-            ask("DELETE", path, "s?match=n", "", failure.getKey());
+            request("DELETE", path, "s?match=n", "", failure.getKey());
         }
         server.log.clear();
     }
 
-    private void askAboutTheTrash() throws IOException {
-        ask("GET", "/groups", "?search=often", "", 200);
-        ask("DELETE", "/groups", "?search=often&expected_count=1", "", 200);
+    private void exerciseTrashEndpoints() throws IOException {
+        request("GET", "/groups", "?search=often", "", 200);
+        request("DELETE", "/groups", "?search=often&expected_count=1", "", 200);
         String query = "?search=often&max_age_seconds=600&deletion="
-                + ask("GET", "/trash", "", "", 200).at("/deletions/0/id");
-        ask("GET", "/trash", query, "", 200);
-        ask("GET", "/trash", "?deletion=last", "", 400);
-        ask("POST", "/trash/restore", "", "", 400);
-        ask("POST", "/trash/restore", query + "&all=true", "", 200);
-        check("POST", "/trash/restore", server.post(BASE + "/trash/restore?all=true", "", "Origin: http://evil"), 403);
+                + request("GET", "/trash", "", "", 200).at("/deletions/0/id");
+        request("GET", "/trash", query, "", 200);
+        request("GET", "/trash", "?deletion=last", "", 400);
+        request("POST", "/trash/restore", "", "", 400);
+        request("POST", "/trash/restore", query + "&all=true", "", 200);
+        validate("POST", "/trash/restore", server.post(BASE + "/trash/restore?all=true", "", "Origin: http://evil"), 403);
         server.delete("/metrics/job/often");
         Map<Integer, RuntimeException> failures = new TreeMap<>(appendFailures());
         failures.put(507, new StoreFullException("the disk of n1 is nearly full"));
         for (Map.Entry<Integer, RuntimeException> failure : failures.entrySet()) {
             server.log.failAppends(failure.getValue());
-            ask("POST", "/trash/restore", "?all=true", "", failure.getKey());
+            request("POST", "/trash/restore", "?all=true", "", failure.getKey());
         }
     }
 
-    private void askTheNode() throws IOException {
+    private void exerciseStatusEndpoints() throws IOException {
         for (String path : List.of("/cluster", "/status", "/openapi.json")) {
-            ask("GET", path, "", "", 200);
-            ask("GET", path, "?unknown=1", "", 400);
+            request("GET", path, "", "", 200);
+            request("GET", path, "?unknown=1", "", 400);
         }
         server.status = Optional.empty();
-        ask("GET", "/cluster", "", "", 200);
+        request("GET", "/cluster", "", "", 200);
     }
 
-    private void askUnderRules() throws IOException {
+    private void exerciseApiWithRules() throws IOException {
         server.log.clear();
         server.put("/metrics/job/old", "m 1\n");
-        server.rules("rules: [{match: '{}', aggregate: true, max_groups: 1, expire_after: 1s}]");
+        server.applyRules("rules: [{match: '{}', aggregate: true, max_groups: 1, expire_after: 1s}]");
         server.log
                 .append(new Command.Expire(0, 0, List.of(TestPushes.key("old"))))
                 .join();
-        assertThat(ask("GET", "/groups", "", "", 200).at("/groups/0/expired").asBoolean())
+        assertThat(request("GET", "/groups", "", "", 200).at("/groups/0/expired").asBoolean())
                 .isTrue();
         String push = "{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}";
-        check("POST", "/push", server.post(BASE + "/push", push, JSON, "Idempotency-Key: k"), 200);
-        check(
+        validate("POST", "/push", server.post(BASE + "/push", push, JSON, "Idempotency-Key: k"), 200);
+        validate(
                 "POST",
                 "/push",
                 server.post(BASE + "/push", push.replace("m 1", "m 2"), JSON, "Idempotency-Key: k"),
                 422);
         assertThat(server.post(BASE + "/push", push, JSON, "Idempotency-Key: k").header("Quorumgate-Hint"))
                 .contains("added before");
-        asked.add("post /push Idempotency-Key");
-        ask("POST", "/push", "", push.replace("\"a\"", "\"b\""), 429);
-        server.rules("access: [{user: ops, may: admin}]");
-        ask("GET", "/groups/job/{job}", "a", "", 403);
+        covered.add("post /push Idempotency-Key");
+        request("POST", "/push", "", push.replace("\"a\"", "\"b\""), 429);
+        server.applyRules("access: [{user: ops, may: admin}]");
+        request("GET", "/groups/job/{job}", "a", "", 403);
         for (String path : List.of("/groups", "/jobs", "/refused-pushes", "/trash", "/cluster", "/status")) {
-            ask("GET", path, "", "", 403);
+            request("GET", path, "", "", 403);
         }
     }
 
@@ -347,7 +347,7 @@ class OpenApiTest extends SharedServer {
      * Returns the HTTP methods of each route, formatted like the {@code Allow} header. OpenAPI can describe only the
      * plain path of a group with one label.
      */
-    private static Map<String, String> served() {
+    private static Map<String, String> servedMethodsByPath() {
         Map<String, Set<String>> methods = new TreeMap<>();
         server.routes().stream()
                 .filter(route -> route.getPath().startsWith(BASE))
@@ -369,50 +369,50 @@ class OpenApiTest extends SharedServer {
                 413, new CommandTooLargeException("9 bytes"));
     }
 
-    private JsonNode ask(String method, String path, String query, String body, int status) throws IOException {
+    private JsonNode request(String method, String path, String query, String body, int status) throws IOException {
         String target = path.endsWith("{job}") ? path.replace("{job}", query + body) : path + query;
         String sent = path.endsWith("{job}") ? "" : body;
         for (String parameter : target.substring(target.indexOf('?') + 1).split("&", -1)) {
             if (target.contains("?") && status != 400) {
-                asked.add(method.toLowerCase(Locale.ROOT) + " " + path + " "
+                covered.add(method.toLowerCase(Locale.ROOT) + " " + path + " "
                         + parameter.split("=", 2)[0]);
             }
         }
-        return check(method, path, server.ask(method, BASE + target, sent, JSON), status);
+        return validate(method, path, server.request(method, BASE + target, sent, JSON), status);
     }
 
     /**
      * Validates a response against its schema in {@code openapi.json}, records the status as covered, and returns the
      * parsed body.
      */
-    private JsonNode check(String method, String path, Reply reply, int status) throws IOException {
+    private JsonNode validate(String method, String path, Reply reply, int status) throws IOException {
         assertThat(reply.status()).as("%s %s: %s", method, path, reply.text()).isEqualTo(status);
         String pointer =
                 "/paths/" + path.replace("/", "~1") + "/" + method.toLowerCase(Locale.ROOT) + "/responses/" + status;
-        if (!file.at(pointer + "/$ref").isMissingNode()) {
-            pointer = file.at(pointer + "/$ref").asText().substring(1);
+        if (!spec.at(pointer + "/$ref").isMissingNode()) {
+            pointer = spec.at(pointer + "/$ref").asText().substring(1);
         }
         String type = reply.header("Content-Type");
         assertThat(type).isEqualTo(status < 300 ? "application/json" : "application/problem+json");
         pointer += "/content/" + type.replace("/", "~1") + "/schema";
-        assertThat(file.at(pointer).isMissingNode())
+        assertThat(spec.at(pointer).isMissingNode())
                 .as("%s in the file", pointer)
                 .isFalse();
-        assertThat(problems(file.at(pointer), reply.text()))
+        assertThat(findSchemaViolations(spec.at(pointer), reply.text()))
                 .as("%s %s %s: %s", method, path, status, reply.text())
                 .isEmpty();
         JsonNode response = MAPPER.readTree(reply.text());
         if (status >= 400) {
             assertThat(response.get("status").asInt()).isEqualTo(status);
         }
-        asked.add(method.toLowerCase(Locale.ROOT) + " " + path + " " + status);
+        covered.add(method.toLowerCase(Locale.ROOT) + " " + path + " " + status);
         return response;
     }
 
-    private List<String> problems(JsonNode schema, String json) {
-        ObjectNode whole = schema.deepCopy();
-        whole.set("components", file.get("components"));
-        return FACTORY.getSchema(whole).validate(json, InputFormat.JSON).stream()
+    private List<String> findSchemaViolations(JsonNode schema, String json) {
+        ObjectNode fullSchema = schema.deepCopy();
+        fullSchema.set("components", spec.get("components"));
+        return FACTORY.getSchema(fullSchema).validate(json, InputFormat.JSON).stream()
                 .map(Object::toString)
                 .toList();
     }
@@ -421,9 +421,9 @@ class OpenApiTest extends SharedServer {
      * Returns every parameter and response status that {@code openapi.json} documents, each prefixed with its method
      * and path.
      */
-    private Set<String> promised() {
-        Set<String> promised = new TreeSet<>();
-        file.get("paths")
+    private Set<String> documentedCases() {
+        Set<String> documented = new TreeSet<>();
+        spec.get("paths")
                 .fields()
                 .forEachRemaining(path -> path.getValue().fields().forEachRemaining(operation -> {
                     if (operation.getKey().equals("parameters")) {
@@ -434,13 +434,13 @@ class OpenApiTest extends SharedServer {
                             .getValue()
                             .get("responses")
                             .fieldNames()
-                            .forEachRemaining(status -> promised.add(name + status));
+                            .forEachRemaining(status -> documented.add(name + status));
                     operation
                             .getValue()
                             .path("parameters")
-                            .forEach(parameter -> promised.add(name
+                            .forEach(parameter -> documented.add(name
                                     + (parameter.has("$ref")
-                                            ? file.at(parameter
+                                            ? spec.at(parameter
                                                             .get("$ref")
                                                             .asText()
                                                             .substring(1))
@@ -448,10 +448,10 @@ class OpenApiTest extends SharedServer {
                                                     .asText()
                                             : parameter.get("name").asText())));
                 }));
-        return promised;
+        return documented;
     }
 
-    private static JsonNode read(String resource) {
+    private static JsonNode readJsonResource(String resource) {
         try {
             return MAPPER.readTree(OpenApiTest.class.getResource(resource));
         } catch (IOException e) {

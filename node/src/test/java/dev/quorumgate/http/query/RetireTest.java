@@ -6,14 +6,14 @@ import ch.qos.logback.classic.Level;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.http.JobScene;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.JobFixture;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -36,11 +36,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class RetireTest {
-    private final JobScene scene;
+    private final JobFixture scene;
     private final TestServer server;
 
     RetireTest() throws IOException {
-        scene = new JobScene(TestServer.with());
+        scene = new JobFixture(TestServer.builder());
         server = scene.server;
     }
 
@@ -73,89 +73,89 @@ class RetireTest {
             old settings and new ones   | 8 | overdue | a:hourly b:pings a:upgrades b:graceful
             old pushes                  | 8 | overdue | a:pushes a:pushes b:hourly b:pings
             """)
-    void anUndoBringsBackWhatWasRetired(String title, int format, String state, String steps) throws IOException {
+    void undoRestoresRetiredJobOrCheck(String title, int format, String state, String steps) throws IOException {
         server.log.useFormat(format);
-        play(steps);
-        List<String> before = facts();
-        assertThat(scene.job("j").get("state").asText()).isEqualTo(state);
+        runScenario(steps);
+        List<String> before = describeJobAndChecks();
+        assertThat(scene.fetchJob("j").get("state").asText()).isEqualTo(state);
 
         Reply retired = retire("");
-        assertThat(scene.states()).isEmpty();
-        assertThat(scene.samples("quorumgate_job_problem")).isEmpty();
+        assertThat(scene.jobStates()).isEmpty();
+        assertThat(scene.scrapeSamples("quorumgate_job_problem")).isEmpty();
         undo(retired);
-        assertThat(facts()).isEqualTo(before);
+        assertThat(describeJobAndChecks()).isEqualTo(before);
 
-        for (String id : checks()) {
-            List<String> others = new ArrayList<>(checks());
+        for (String id : fetchCheckIds()) {
+            List<String> others = new ArrayList<>(fetchCheckIds());
             others.remove(id);
-            retired = retire(check(id));
-            assertThat(checks()).containsExactlyInAnyOrderElementsOf(others);
+            retired = retire(checkQueryParam(id));
+            assertThat(fetchCheckIds()).containsExactlyInAnyOrderElementsOf(others);
             undo(retired);
-            assertThat(facts()).as(id).isEqualTo(before);
+            assertThat(describeJobAndChecks()).as(id).isEqualTo(before);
         }
     }
 
     @Test
-    void metricsThatWereInTheTrashStayThere() throws IOException {
-        play("a:hourly a:pushes a:deletes b:refused");
+    void undoLeavesPreviouslyDeletedMetricsInTrash() throws IOException {
+        runScenario("a:hourly a:pushes a:deletes b:refused");
         undo(retire(""));
-        assertThat(server.log.latest().byKey().size()).isZero();
+        assertThat(server.log.latestView().byKey().size()).isZero();
         server.post("/api/v2/trash/restore?all=true", "");
-        assertThat(scene.samples("m{")).hasSize(1);
+        assertThat(scene.scrapeSamples("m{")).hasSize(1);
     }
 
     @Test
-    void theStoreKeepsAllThatAnUndoNeeds(@TempDir Path directory) throws IOException {
+    void checkpointPreservesStateNeededForUndo(@TempDir Path directory) throws IOException {
         server.log.useFormat(LogFormat.FITTING_KEYS);
-        play("a:hourly b:fails b:expires c:pings c:deletes d:refused");
+        runScenario("a:hourly b:fails b:expires c:pings c:deletes d:refused");
         assertThat(retire("").text()).contains("\"deleted\":4");
         try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
             store.load();
-            store.checkpoint(server.log.latest(), 1, directory.resolve("snapshot"));
+            store.checkpoint(server.log.latestView(), 1, directory.resolve("snapshot"));
         }
         try (GroupStore store = GroupStore.open(directory.resolve("snapshot"), "c")) {
-            assertThat(Views.dump(store.load().groups())).isEqualTo(Views.dump(server.log.latest()));
+            assertThat(TestStateViews.dump(store.load().view())).isEqualTo(TestStateViews.dump(server.log.latestView()));
         }
     }
 
     @Test
-    void errorsSayWhatThereIs() throws IOException {
+    void errorsExplainUnknownJobOrCheckAndRemainingRule() throws IOException {
         assertThat(retire("").text()).contains("404", "there is no job");
-        play("a:pings b:pings");
-        assertThat(json(retire(check("{}"))).get("detail").asText())
+        runScenario("a:pings b:pings");
+        assertThat(parseJson(retire(checkQueryParam("{}"))).get("detail").asText())
                 .contains("no check {job=\"j\"}", "{host=\"a\",job=\"j\"}", "{host=\"b\",job=\"j\"}");
-        for (String wrong : List.of("", "a", "{host=~\"a\"}", "{host=\"a\",job=\"k\"}", "{host=\"a\",host=\"b\"}")) {
-            assertThat(retire(check(wrong)).text()).as(wrong).contains("400", "a check ID");
+        for (String invalidId : List.of("", "a", "{host=~\"a\"}", "{host=\"a\",job=\"k\"}", "{host=\"a\",host=\"b\"}")) {
+            assertThat(retire(checkQueryParam(invalidId)).text()).as(invalidId).contains("400", "a check ID");
         }
-        server.rules("rules: [{match: 'job=\"j\"', expected_every: 1h}]");
-        assertThat(retire(check("{host=\"a\"}")).text()).contains("\"warnings\":[]");
+        server.applyRules("rules: [{match: 'job=\"j\"', expected_every: 1h}]");
+        assertThat(retire(checkQueryParam("{host=\"a\"}")).text()).contains("\"warnings\":[]");
         assertThat(retire("").text()).contains("a rule still expects");
         assertThat(retire("").text()).contains("404", "only a rule expects");
     }
 
     @Test
-    void aClientRetiresWhatItMayDeleteAndLearnsWhatItMayScrape() throws IOException {
-        play("a:hourly a:deletes b:hourly b:expires secret:refused");
-        List<String> before = facts();
-        try (Logs logs = Logs.open(Level.INFO, AuditLog.class)) {
-            server.rules("access: [{user: '*', may: [push, scrape]}]");
+    void retireRespectsDeleteAndScrapePermissions() throws IOException {
+        runScenario("a:hourly a:deletes b:hourly b:expires secret:refused");
+        List<String> before = describeJobAndChecks();
+        try (LogCapture logs = LogCapture.open(Level.INFO, AuditLog.class)) {
+            server.applyRules("access: [{user: '*', may: [push, scrape]}]");
             assertThat(retire("").status()).isEqualTo(403);
-            server.rules("access: [{user: '*', may: [delete]}]");
+            server.applyRules("access: [{user: '*', may: [delete]}]");
             assertThat(retire("&dry_run=true").status()).isEqualTo(403);
             assertThat(retire("&expected_count=7").status()).isEqualTo(403);
-            assertThat(retire(check("{}")).text()).doesNotContain("secret");
+            assertThat(retire(checkQueryParam("{}")).text()).doesNotContain("secret");
             undo(retire(""));
 
-            server.rules(
+            server.applyRules(
                     "access: [{user: '*', may: [delete], match: 'host=\"a\"'}, {user: '*', may: [scrape], match: 'host=~\"a|b\"'}]");
-            assertThat(retire(check("{host=\"b\"}")).status()).isEqualTo(403);
-            assertThat(retire(check("{host=\"secret\"}")).status()).isEqualTo(404);
-            assertThat(retire(check("{}")).text()).doesNotContain("secret");
+            assertThat(retire(checkQueryParam("{host=\"b\"}")).status()).isEqualTo(403);
+            assertThat(retire(checkQueryParam("{host=\"secret\"}")).status()).isEqualTo(404);
+            assertThat(retire(checkQueryParam("{}")).text()).doesNotContain("secret");
             Reply retired = retire("");
             assertThat(retired.text())
                     .contains("\"deleted\":1", "some groups were not deleted")
                     .doesNotContain("secret");
-            assertThat(checks()).containsExactly("{host=\"b\",job=\"j\"}");
+            assertThat(fetchCheckIds()).containsExactly("{host=\"b\",job=\"j\"}");
             undo(retired);
             assertThat(logs.events().stream()
                             .map(event -> event.getKeyValuePairs().toString())
@@ -163,37 +163,37 @@ class RetireTest {
                             .map(line -> line.contains("denied")))
                     .containsExactly(true, false, true, false);
         }
-        server.rules("rules: []");
-        assertThat(facts()).isEqualTo(before);
+        server.applyRules("rules: []");
+        assertThat(describeJobAndChecks()).isEqualTo(before);
     }
 
     @Test
-    void theCommandAsksBeforeSeveralGroupsAndSaysHowToUndoIt() throws IOException {
-        play("j-29001440-x7k2p:fails j-29001500-q4wzn:fails a%22b:pings");
-        List<String> before = facts();
-        JobScene.Printed asked = scene.command("job", "retire", "j", "-g", "host=j-*");
-        assertThat(asked.exitCode()).isEqualTo(6);
-        assertThat(asked.err()).contains("--expect=2");
-        String advice = scene.command("job", "retire", "j", "-g", "host=j-*", "--expect=2")
+    void cliNeedsConfirmationForSeveralGroupsAndPrintsUndoCommand() throws IOException {
+        runScenario("j-29001440-x7k2p:fails j-29001500-q4wzn:fails a%22b:pings");
+        List<String> before = describeJobAndChecks();
+        JobFixture.CliResult unconfirmed = scene.runCli("job", "retire", "j", "-g", "host=j-*");
+        assertThat(unconfirmed.exitCode()).isEqualTo(6);
+        assertThat(unconfirmed.err()).contains("--expect=2");
+        String advice = scene.runCli("job", "retire", "j", "-g", "host=j-*", "--expect=2")
                 .err();
-        assertThat(checks()).hasSize(1);
-        scene.command(advice.replaceAll("(?s).*'quorumgate (.*)'.*", "$1").split(" ", -1));
-        assertThat(facts()).isEqualTo(before);
+        assertThat(fetchCheckIds()).hasSize(1);
+        scene.runCli(advice.replaceAll("(?s).*'quorumgate (.*)'.*", "$1").split(" ", -1));
+        assertThat(describeJobAndChecks()).isEqualTo(before);
 
-        assertThat(scene.command("job", "retire", "j", "-g", "host=a\"b").exitCode())
+        assertThat(scene.runCli("job", "retire", "j", "-g", "host=a\"b").exitCode())
                 .isZero();
-        assertThat(scene.command("job", "retire", "j", "--job=k").exitCode()).isEqualTo(2);
-        assertThat(scene.command("job", "retire", "j", "--check=", "--yes").exitCode())
+        assertThat(scene.runCli("job", "retire", "j", "--job=k").exitCode()).isEqualTo(2);
+        assertThat(scene.runCli("job", "retire", "j", "--check=", "--yes").exitCode())
                 .isEqualTo(2);
     }
 
-    private void play(String steps) throws IOException {
+    private void runScenario(String steps) throws IOException {
         int minutes = 300;
         for (String step : steps.split(" ", -1)) {
             String[] parts = step.split(":", 2);
             String path = "/job/j/host/" + parts[0];
             minutes -= 10;
-            scene.ago(minutes + "M");
+            scene.backdate(minutes + "M");
             switch (parts[1]) {
                 case "hourly" -> server.get("/ping" + path + "?expected_every=1h");
                 case "graceful" -> server.get("/ping" + path + "?grace=5m");
@@ -209,23 +209,23 @@ class RetireTest {
                 default -> throw new IllegalArgumentException(step);
             }
         }
-        scene.ago("0S").log.useFormat(LogFormat.NEWEST);
+        scene.backdate("0S").log.useFormat(LogFormat.NEWEST);
     }
 
     private void expire(String host, String keptFor) {
         GroupingKey key = GroupingKey.of(Map.of("job", "j", "host", host));
-        server.rules("rules: [{match: '{}', expire_after: 1s, keep_push_time: " + keptFor + "}]");
+        server.applyRules("rules: [{match: '{}', expire_after: 1s, keep_push_time: " + keptFor + "}]");
         for (int step = 0; step < 3; step++) {
-            long clock = server.log.latest().rules().clock().nowNanos();
+            long clock = server.log.latestView().rules().clock().nowNanos();
             server.log
                     .append(new Command.Expire(clock, Duration.ofSeconds(1).toNanos(), List.of(key)))
                     .join();
         }
-        assertThat(server.log.latest().history().trash().byKey().get(key)).isNotNull();
+        assertThat(server.log.latestView().history().trash().byKey().get(key)).isNotNull();
     }
 
-    private List<String> facts() throws IOException {
-        JsonNode job = scene.get("jobs?job=j").at("/jobs/0");
+    private List<String> describeJobAndChecks() throws IOException {
+        JsonNode job = scene.getJson("jobs?job=j").at("/jobs/0");
         List<JsonNode> parts = new ArrayList<>(List.of(job));
         job.path("checks").forEach(parts::add);
         List<String> facts = new ArrayList<>();
@@ -237,26 +237,26 @@ class RetireTest {
         return facts;
     }
 
-    private List<String> checks() throws IOException {
-        return scene.get("jobs?job=j").findValuesAsText("id");
+    private List<String> fetchCheckIds() throws IOException {
+        return scene.getJson("jobs?job=j").findValuesAsText("id");
     }
 
-    private static String check(String id) {
+    private static String checkQueryParam(String id) {
         return "&check=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
     }
 
-    private Reply retire(String more) throws IOException {
-        return server.post("/api/v2/jobs/retire?job=j" + more, "");
+    private Reply retire(String extraQuery) throws IOException {
+        return server.post("/api/v2/jobs/retire?job=j" + extraQuery, "");
     }
 
     private void undo(Reply retired) throws IOException {
         assertThat(retired.status()).as(retired.text()).isEqualTo(200);
-        assertThat(server.post("/api/v2/trash/restore?deletion=" + json(retired).get("deletion"), "")
+        assertThat(server.post("/api/v2/trash/restore?deletion=" + parseJson(retired).get("deletion"), "")
                         .text())
-                .contains("\"restored\":" + json(retired).get("deleted") + ",");
+                .contains("\"restored\":" + parseJson(retired).get("deleted") + ",");
     }
 
-    private static JsonNode json(Reply reply) throws IOException {
+    private static JsonNode parseJson(Reply reply) throws IOException {
         return new ObjectMapper().readTree(reply.text());
     }
 }

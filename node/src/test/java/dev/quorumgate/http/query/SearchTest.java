@@ -39,14 +39,14 @@ class SearchTest extends SharedServer {
             job!=etl instance=~web-17.      | 1
             size_bytes{instance="web-17"}   | 1
             """)
-    void findsGroups(String search, int count) throws IOException {
-        assertThat(server.get(target(search)).text()).contains("\"total\":" + count + ",");
+    void findsGroupsByWordsAndMatchers(String search, int count) throws IOException {
+        assertThat(server.get(searchUrl(search)).text()).contains("\"total\":" + count + ",");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"job=", "job=\"etl", "job=~(", "job=~a{2}", "a b c d e f g h i j k"})
-    void refusesAnInvalidSearch(String search) throws IOException {
-        Reply reply = server.get(target(search));
+    void rejectsInvalidSearch(String search) throws IOException {
+        Reply reply = server.get(searchUrl(search));
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text()).contains("\"parameter\":\"search\"");
@@ -54,31 +54,31 @@ class SearchTest extends SharedServer {
 
     @Test
     void findsTheLabelsOfTheLatestPush() throws IOException {
-        findsGroups("orders", 1);
+        findsGroupsByWordsAndMatchers("orders", 1);
 
         server.post("/metrics/job/etl/instance/web-17", "rows_total{table=\"payments\"} 1\n");
 
-        findsGroups("orders", 0);
-        findsGroups("payments", 1);
+        findsGroupsByWordsAndMatchers("orders", 0);
+        findsGroupsByWordsAndMatchers("payments", 1);
     }
 
     @Test
-    void deletesByWordsOnlyTheExpectedNumber() throws IOException {
-        assertThat(server.delete(target("size")).status()).isEqualTo(400);
-        assertThat(server.delete(target("size") + "&expected_count=1").status()).isEqualTo(409);
-        assertThat(server.delete(target("size") + "&expected_count=2").text()).isEqualTo("{\"deleted\":2}");
+    void deleteBySearchWordsRequiresCorrectExpectedCount() throws IOException {
+        assertThat(server.delete(searchUrl("size")).status()).isEqualTo(400);
+        assertThat(server.delete(searchUrl("size") + "&expected_count=1").status()).isEqualTo(409);
+        assertThat(server.delete(searchUrl("size") + "&expected_count=2").text()).isEqualTo("{\"deleted\":2}");
 
-        assertThat(server.get(target("")).text()).contains("etl").doesNotContain("backup");
+        assertThat(server.get(searchUrl("")).text()).contains("etl").doesNotContain("backup");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"web", "", "\"\"", "{}", "job!=x"})
     void deletingEverythingNeedsTheAdminApi(String search) throws IOException {
-        assertThat(server.delete(target(search) + "&expected_count=3&all=true").status())
+        assertThat(server.delete(searchUrl(search) + "&expected_count=3&all=true").status())
                 .isEqualTo(403);
     }
 
-    private static String target(String search) {
+    private static String searchUrl(String search) {
         return "/api/v2/groups?search=" + URLEncoder.encode(search, StandardCharsets.UTF_8);
     }
 }

@@ -44,7 +44,7 @@ class SeriesApiTest {
 
     @BeforeAll
     static void start() throws IOException {
-        server = TestServer.with().utf8Names().start().live();
+        server = TestServer.builder().enableUtf8Names().start().useRealTime();
     }
 
     @AfterAll
@@ -55,7 +55,7 @@ class SeriesApiTest {
     @BeforeEach
     void push() throws IOException {
         server.log.clear();
-        server.live();
+        server.useRealTime();
         assertThat(server.put("/metrics" + GROUP, METRICS).status()).isEqualTo(200);
     }
 
@@ -73,25 +73,25 @@ class SeriesApiTest {
             h                                 | &exact=true | 1 | 1 2 3 4 5
             {__name__=~".+"}                  | ``          | 6 | ``
             """)
-    void deletesAndRestores(String selector, String more, int count, String left) throws IOException {
-        String before = text();
+    void deletesAndRestoresMatchingSeries(String selector, String extraQuery, int count, String remaining) throws IOException {
+        String before = fetchGroupText();
         server.put("/metrics" + GROUP + "/zone/eu", "# TYPE views_total counter\nviews_total{release=\"1.0\"} 7\n");
 
-        JsonNode tried = json(delete(selector, more + "&dry_run=true"));
-        assertThat(tried.get("matching").asInt()).isEqualTo(count);
-        assertThat(tried.get("series")).hasSize(count);
-        assertThat(text()).isEqualTo(before);
+        JsonNode dryRun = parseJson(delete(selector, extraQuery + "&dry_run=true"));
+        assertThat(dryRun.get("matching").asInt()).isEqualTo(count);
+        assertThat(dryRun.get("series")).hasSize(count);
+        assertThat(fetchGroupText()).isEqualTo(before);
 
-        JsonNode deleted = json(delete(selector, more + "&expected_count=" + count));
+        JsonNode deleted = parseJson(delete(selector, extraQuery + "&expected_count=" + count));
         assertThat(deleted.get("deleted").asInt()).isEqualTo(count);
-        assertThat(values()).isEqualTo(left);
+        assertThat(storedValues()).isEqualTo(remaining);
         assertThat(server.get("/metrics").text()).contains("zone=\"eu\"} 7");
 
         assertThat(restore("deletion=" + deleted.get("deletion"))
                         .get("series_restored")
                         .asInt())
                 .isEqualTo(count);
-        assertThat(text()).isEqualTo(before);
+        assertThat(fetchGroupText()).isEqualTo(before);
     }
 
     @ParameterizedTest(name = "selector {0}")
@@ -108,23 +108,23 @@ class SeriesApiTest {
             h_bucket                               | is a part of h
             h{le!="1"}                             | single buckets
             """)
-    void refusesASelectorWithTheCause(String selector, String cause) throws IOException {
+    void rejectsInvalidSelectorWithReason(String selector, String cause) throws IOException {
         Reply reply = delete(selector, "");
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text()).contains(cause);
-        assertThat(values()).isEqualTo("1 2 3 4 5 6");
+        assertThat(storedValues()).isEqualTo("1 2 3 4 5 6");
     }
 
     @Test
-    void limitsTheWorkOfPatterns() throws IOException {
+    void rejectsTooExpensiveRegexSelector() throws IOException {
         server.post("/metrics" + GROUP, "m{a=\"" + "a".repeat(200_000) + "\"} 1\n");
 
         assertThat(delete("m{a=~\"(?:a?){480}z\"}", "").text()).contains("too long to match the series");
     }
 
     @Test
-    void findsTheGroupWithTheLabelsThatAScrapeShows() throws IOException {
+    void findsGroupDespiteEmptyInstanceLabelInPath() throws IOException {
         assertThat(delete("none", "").text()).isEqualToIgnoringWhitespace("{\"deleted\":0}");
         assertThat(server.delete("/api/v2/series/job/web/instance@base64/=?match=h")
                         .text())
@@ -132,38 +132,38 @@ class SeriesApiTest {
     }
 
     @Test
-    void anExactSelectorDistinguishesAnEmptyLabelFromAMissingOne() throws IOException {
+    void exactSelectorDistinguishesEmptyFromMissingLabel() throws IOException {
         server.put("/metrics" + GROUP, "m 1\nm{a=\"\"} 2\nn 3\nn{a=\"\"} 4\n");
 
         delete("m{a=\"\"}", "&exact=true");
         delete("n", "&exact=true");
 
-        assertThat(values()).isEqualTo("1 4");
+        assertThat(storedValues()).isEqualTo("1 4");
     }
 
     @Test
-    void theTrashKeepsSeriesApartFromGroups() throws IOException {
+    void trashListsSeriesSeparatelyFromGroups() throws IOException {
         delete("{release=\"0.9\"}", "");
         delete("{release=\"1.0\"}", "");
 
-        JsonNode trash = json(server.get("/api/v2/trash"));
+        JsonNode trash = parseJson(server.get("/api/v2/trash"));
 
         assertThat(trash.get("deletions")).isEmpty();
         assertThat(trash.get("group_count").asInt()).isZero();
         assertThat(trash.findValuesAsText("series_count")).containsExactly("3", "1", "4");
         assertThat(trash.at("/series_deletions/0/metrics").toString()).isEqualTo("[\"a:b\",\"views_total\"]");
-        assertThat(json(server.get("/api/v2/trash?search=0.9"))
+        assertThat(parseJson(server.get("/api/v2/trash?search=0.9"))
                         .get("series_count")
                         .asInt())
                 .isEqualTo(1);
-        assertThat(json(server.get("/api/v2/trash?search=job=other")).get("series_deletions"))
+        assertThat(parseJson(server.get("/api/v2/trash?search=job=other")).get("series_deletions"))
                 .isEmpty();
         assertThat(server.get("/trash").text()).contains("Restore 3 series", "a:b, views_total");
     }
 
     @Test
-    void seriesNeedTheirGroupWhichIsRestoredFirst() throws IOException {
-        JsonNode id = json(delete("views_total", "")).get("deletion");
+    void restoresSeriesOnlyAfterTheirDeletedGroup() throws IOException {
+        JsonNode id = parseJson(delete("views_total", "")).get("deletion");
         server.delete("/metrics" + GROUP);
 
         JsonNode refused = restore("deletion=" + id);
@@ -172,47 +172,47 @@ class SeriesApiTest {
         assertThat(refused.get("skipped").asInt()).isZero();
 
         assertThat(restore("search=job=web").get("restored").asInt()).isEqualTo(1);
-        assertThat(values()).isEqualTo("1 2 3 4 5 6");
+        assertThat(storedValues()).isEqualTo("1 2 3 4 5 6");
     }
 
     @Test
-    void aNewerPushStaysAndTotalsAreAdded() throws IOException {
+    void restoreKeepsNewerPushButAddsToTotals() throws IOException {
         String push = "# TYPE views_total counter\nviews_total{release=\"0.9\"} 10\n";
         delete("views_total", "");
         server.post("/metrics" + GROUP, push);
         assertThat(restore("all=true").get("series_pushed_again").asInt()).isEqualTo(3);
 
-        server.rules(AGGREGATED);
+        server.applyRules(AGGREGATED);
         delete("views_total", "");
         server.post("/metrics" + GROUP, push);
         restore("all=true");
 
-        assertThat(values()).isEqualTo("20 4 5 6");
+        assertThat(storedValues()).isEqualTo("20 4 5 6");
     }
 
     @Test
     void undoingTheOlderOfTwoDeletionsFirstKeepsTheNewerValue() throws IOException {
-        long older = json(delete("a:b", "")).get("deletion").asLong();
+        long older = parseJson(delete("a:b", "")).get("deletion").asLong();
         server.post("/metrics" + GROUP, "a:b 7\n");
-        long newer = json(delete("a:b", "")).get("deletion").asLong();
+        long newer = parseJson(delete("a:b", "")).get("deletion").asLong();
 
         restore("deletion=" + older);
         restore("deletion=" + newer);
 
-        assertThat(values()).isEqualTo("1 2 3 5 6 7");
+        assertThat(storedValues()).isEqualTo("1 2 3 5 6 7");
     }
 
     @Test
-    void aRestoreThatMeetsALimitCountsItsSeriesSoFar() throws IOException {
-        server.rules(AGGREGATED);
+    void aRestoreThatMeetsALimitCountsRestoredAndSkippedSeries() throws IOException {
+        server.applyRules(AGGREGATED);
         pushManyTotals(30_000, "");
         delete("many_total{i!=\"0\"}", "");
-        server.rules("rules: [{match: '{}', aggregate: true, max_series: 29000}]");
+        server.applyRules("rules: [{match: '{}', aggregate: true, max_series: 29000}]");
 
         JsonNode result = restore("all=true");
 
         long restored =
-                text().lines().filter(line -> line.startsWith("many_total")).count() - 1;
+                fetchGroupText().lines().filter(line -> line.startsWith("many_total")).count() - 1;
         assertThat(restored).isBetween(1L, 29_000L);
         assertThat(result.get("series_restored").asLong()).isEqualTo(restored);
         assertThat(result.get("series_skipped").asLong()).isEqualTo(29_999 - restored);
@@ -221,16 +221,16 @@ class SeriesApiTest {
     @Tag("long")
     @Test
     void deletesAndRestoresHalfOfAHundredThousandSeries() throws IOException {
-        server.rules(AGGREGATED);
+        server.applyRules(AGGREGATED);
         pushManyTotals(100_000, "# TYPE many_total counter\n");
-        int before = text().hashCode();
+        int before = fetchGroupText().hashCode();
 
-        assertThat(json(delete("{i=~\".*[02468]\"}", "")).get("deleted").asInt())
+        assertThat(parseJson(delete("{i=~\".*[02468]\"}", "")).get("deleted").asInt())
                 .isEqualTo(50_000);
-        assertThat(json(delete("many_total", "")).get("deleted").asInt()).isEqualTo(50_000);
+        assertThat(parseJson(delete("many_total", "")).get("deleted").asInt()).isEqualTo(50_000);
 
         assertThat(restore("all=true").get("series_restored").asInt()).isEqualTo(100_000);
-        assertThat(text().hashCode()).isEqualTo(before);
+        assertThat(fetchGroupText().hashCode()).isEqualTo(before);
     }
 
     /** Pushes {@code count} series in requests of 5,000, and starts each body with {@code header}. */
@@ -243,26 +243,26 @@ class SeriesApiTest {
         }
     }
 
-    private static Reply delete(String selector, String more) throws IOException {
+    private static Reply delete(String selector, String extraQuery) throws IOException {
         return server.delete(
-                "/api/v2/series" + GROUP + "?match=" + URLEncoder.encode(selector, StandardCharsets.UTF_8) + more);
+                "/api/v2/series" + GROUP + "?match=" + URLEncoder.encode(selector, StandardCharsets.UTF_8) + extraQuery);
     }
 
     private static JsonNode restore(String query) throws IOException {
-        return json(server.post("/api/v2/trash/restore?" + query, ""));
+        return parseJson(server.post("/api/v2/trash/restore?" + query, ""));
     }
 
-    private static JsonNode json(Reply reply) throws IOException {
+    private static JsonNode parseJson(Reply reply) throws IOException {
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
         return new ObjectMapper().readTree(reply.text());
     }
 
-    private static String text() throws IOException {
+    private static String fetchGroupText() throws IOException {
         return server.get("/group.txt?job=web").text();
     }
 
-    private static String values() throws IOException {
-        List<String> values = text().lines()
+    private static String storedValues() throws IOException {
+        List<String> values = fetchGroupText().lines()
                 .filter(line -> !line.startsWith("#") && !line.startsWith("push_"))
                 .map(line -> line.substring(line.lastIndexOf(' ') + 1))
                 .distinct()

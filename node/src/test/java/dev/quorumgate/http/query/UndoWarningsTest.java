@@ -2,7 +2,7 @@ package dev.quorumgate.http.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.http.JobScene;
+import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,19 +21,19 @@ class UndoWarningsTest {
     private static final String SHOP = "--match={job=\"shop\"}";
 
     @AutoClose
-    private JobScene scene;
+    private JobFixture scene;
 
     @BeforeEach
     void start() throws IOException {
-        scene = new JobScene(TestServer.with());
-        scene.ago("0S").rules("rules: [{match: '{}', aggregate: true}]");
+        scene = new JobFixture(TestServer.builder());
+        scene.backdate("0S").applyRules("rules: [{match: '{}', aggregate: true}]");
         push("errors_total{code=\"500\"} 100000\nqueue 1\n");
     }
 
     @ParameterizedTest
     @CsvSource({"errors_total{code=\"500\"}, true", "errors_total{code=\"404\"}, false", "queue, false"})
     void warnsOnlyIfADeletedTotalIsInUseAgain(String series, boolean jumps) throws IOException {
-        String undo = scene.command("group", "delete", SHOP)
+        String undo = scene.runCli("group", "delete", SHOP)
                 .err()
                 .split("hours: quorumgate ", 2)[1]
                 .strip();
@@ -41,29 +41,29 @@ class UndoWarningsTest {
 
         assertThat(List.of(
                         scene.server.get("/trash").text(),
-                        scene.get("trash").toString(),
-                        scene.command("group", "restore", "--dry-run").err(),
-                        scene.command(undo.split(" ", -1)).err()))
+                        scene.getJson("trash").toString(),
+                        scene.runCli("group", "restore", "--dry-run").err(),
+                        scene.runCli(undo.split(" ", -1)).err()))
                 .allMatch(text -> text.contains("increase()") == jumps);
-        assertThat(scene.samples("errors_total{code=\"500\""))
+        assertThat(scene.scrapeSamples("errors_total{code=\"500\""))
                 .singleElement()
                 .asString()
                 .endsWith(jumps ? " 100005" : " 100000");
     }
 
     @Test
-    void aSecondDeletionWarnsThatItDisplacesTheFirst() throws IOException {
-        assertThat(scene.command("group", "delete", SHOP).err()).doesNotContain("warning");
+    void warnsThatSecondDeletionEvictsFirstFromTrash() throws IOException {
+        assertThat(scene.runCli("group", "delete", SHOP).err()).doesNotContain("warning");
         push("queue 2\n");
 
-        assertThat(scene.command("group", "delete", SHOP, "--dry-run").err()).contains("would displace");
-        assertThat(scene.command("job", "retire", "shop", "--dry-run").err()).contains("evicts");
-        assertThat(scene.command("group", "delete", SHOP).err()).contains("has displaced");
+        assertThat(scene.runCli("group", "delete", SHOP, "--dry-run").err()).contains("would displace");
+        assertThat(scene.runCli("job", "retire", "shop", "--dry-run").err()).contains("evicts");
+        assertThat(scene.runCli("group", "delete", SHOP).err()).contains("has displaced");
     }
 
     private void push(String body) throws IOException {
         assertThat(scene.server
-                        .ask("POST", "/metrics/job/shop", body.getBytes(StandardCharsets.UTF_8))
+                        .request("POST", "/metrics/job/shop", body.getBytes(StandardCharsets.UTF_8))
                         .status())
                 .isEqualTo(200);
     }

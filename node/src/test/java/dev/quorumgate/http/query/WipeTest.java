@@ -3,7 +3,7 @@ package dev.quorumgate.http.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.NotAppendedException;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.command.Command;
@@ -25,7 +25,7 @@ class WipeTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = TestServer.with().adminApi().start();
+        server = TestServer.builder().enableAdminApi().start();
     }
 
     @AfterEach
@@ -34,7 +34,7 @@ class WipeTest {
     }
 
     @Test
-    void deletesAllGroupsWithOneCommandBeforeItAnswers() throws IOException {
+    void deletesAllGroupsWithSingleCommandBeforeResponding() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         server.put("/metrics/job/b", "m 1\n");
 
@@ -51,9 +51,9 @@ class WipeTest {
 
     /** The audit log lets operators find out later why all groups disappeared. */
     @Test
-    void isLogged() throws IOException {
+    void writesAuditLogEntry() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
-        try (Logs logs = Logs.open()) {
+        try (LogCapture logs = LogCapture.open()) {
             server.put(WIPE, "");
 
             assertThat(logs.events()).singleElement().satisfies(event -> {
@@ -66,33 +66,33 @@ class WipeTest {
     }
 
     @Test
-    void reportsAFailedRequest() throws IOException {
+    void returns503WithoutLeader() throws IOException {
         server.log.failAppends(new NotAppendedException("no leader"));
 
         assertThat(server.put(WIPE, "").status()).isEqualTo(503);
     }
 
     @Test
-    void hasOneMethod() throws IOException {
+    void allowsOnlyPutAndOptions() throws IOException {
         for (String method : List.of("GET", "POST", "DELETE", "PATCH")) {
-            Reply reply = server.ask(method, WIPE, "");
+            Reply reply = server.request(method, WIPE, "");
 
             assertThat(reply.status()).isEqualTo(405);
             assertThat(reply.header("Allow")).isEqualTo("OPTIONS, PUT");
             assertThat(reply.hasHeader("Access-Control-Allow-Origin")).isFalse();
         }
-        assertThat(server.ask("OPTIONS", WIPE, "").header("Access-Control-Allow-Origin"))
+        assertThat(server.request("OPTIONS", WIPE, "").header("Access-Control-Allow-Origin"))
                 .isEqualTo("*");
         assertThat(server.log.commands()).isEmpty();
     }
 
     @Test
     void isDisabledByDefault() throws IOException {
-        try (TestServer without = TestServer.with().start()) {
+        try (TestServer defaultServer = TestServer.builder().start()) {
             for (String method : List.of("PUT", "POST", "GET", "DELETE")) {
-                assertThat(without.ask(method, WIPE, "").status()).isEqualTo(404);
+                assertThat(defaultServer.request(method, WIPE, "").status()).isEqualTo(404);
             }
-            assertThat(without.log.commands()).isEmpty();
+            assertThat(defaultServer.log.commands()).isEmpty();
         }
     }
 }

@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 class ReadMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
-    private final StateView old =
-            CommandExecutor.tried(StateView.EMPTY, push("a")).next();
+    private final StateView oldView =
+            CommandExecutor.dryRun(StateView.EMPTY, push("a")).next();
     private final AtomicBoolean isReleased = new AtomicBoolean();
-    private final List<ReadMemoryBudget.HeldView> held =
-            List.of(new ReadMemoryBudget.HeldView(old, () -> isReleased.set(true)));
+    private final List<ReadMemoryBudget.RetainedView> heldViews =
+            List.of(new ReadMemoryBudget.RetainedView(oldView, () -> isReleased.set(true)));
 
     @Test
-    void aViewThatIsKeptCounts() {
+    void countsBytesOfStateViewRetainedByReader() {
         assertThat(new ReadMemoryBudget(new HeapBudgets(64 << 20))
-                        .giveWay(CommandExecutor.tried(old, push("b")).next(), held)
+                        .releaseMemory(CommandExecutor.dryRun(oldView, push("b")).next(), heldViews)
                         .getAsLong())
                 .isGreaterThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();
@@ -35,27 +35,27 @@ class ReadMemoryTest {
 
     /** The thread of an aborted response may still reference its state view during garbage collection. */
     @Test
-    void aReleasedViewCountsUntilItIsCollected() {
-        StateView[] reader = {CommandExecutor.tried(old, push("b")).next()};
-        LongSupplier kept = new ReadMemoryBudget(new HeapBudgets(1 << 20))
-                .giveWay(
-                        CommandExecutor.tried(reader[0], push("c")).next(),
-                        List.of(new ReadMemoryBudget.HeldView(reader[0], () -> isReleased.set(true))));
+    void countsReleasedStateViewUntilGarbageCollected() {
+        StateView[] reader = {CommandExecutor.dryRun(oldView, push("b")).next()};
+        LongSupplier retainedBytes = new ReadMemoryBudget(new HeapBudgets(1 << 20))
+                .releaseMemory(
+                        CommandExecutor.dryRun(reader[0], push("c")).next(),
+                        List.of(new ReadMemoryBudget.RetainedView(reader[0], () -> isReleased.set(true))));
         assertThat(isReleased).isTrue();
-        assertThat(kept.getAsLong()).isGreaterThan(VALUE_BYTES);
+        assertThat(retainedBytes.getAsLong()).isGreaterThan(VALUE_BYTES);
 
         reader[0] = StateView.EMPTY;
         System.gc();
 
-        assertThat(kept.getAsLong()).isZero();
+        assertThat(retainedBytes.getAsLong()).isZero();
     }
 
     @Test
-    void groupsInTheTrashAreNotTheFaultOfAReader() {
-        StateView deleted = CommandExecutor.tried(old, new Command.Wipe()).next();
+    void doesNotChargeReaderForGroupsInTrash() {
+        StateView deleted = CommandExecutor.dryRun(oldView, new Command.Wipe()).next();
 
         assertThat(new ReadMemoryBudget(new HeapBudgets(1 << 20))
-                        .giveWay(deleted, held)
+                        .releaseMemory(deleted, heldViews)
                         .getAsLong())
                 .isLessThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();

@@ -25,7 +25,7 @@ class ScrapeCacheWarmerTest {
             + "text/plain;version=0.0.4;q=0.3,*/*;q=0.2";
 
     private final ReadMemoryBudget memory = new ReadMemoryBudget(new HeapBudgets(64 << 20));
-    private final StateView view = CommandExecutor.tried(
+    private final StateView view = CommandExecutor.dryRun(
                     StateView.EMPTY,
                     TestRules.put(
                             TestPushes.key("a"),
@@ -35,13 +35,13 @@ class ScrapeCacheWarmerTest {
             .next();
 
     @Test
-    void aScrapeOfPrometheusHasNothingLeftToRender() throws IOException {
+    void prometheusScrapeIsFullyCachedAfterWarmUp() throws IOException {
         new ScrapeCacheWarmer(memory).render(view);
-        long cached = memory.cache().bytes();
+        long cached = memory.cache().heapBytes();
 
         new Scrape(view, List.of(), ExpositionFormat.negotiate(PROMETHEUS_3), memory.cache())
                 .write(Compression.GZIP, OutputStream.nullOutputStream());
 
-        assertThat(memory.cache().bytes()).isPositive().isEqualTo(cached);
+        assertThat(memory.cache().heapBytes()).isPositive().isEqualTo(cached);
     }
 }

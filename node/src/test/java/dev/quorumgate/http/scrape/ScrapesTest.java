@@ -64,7 +64,7 @@ class ScrapesTest extends SharedServer {
             u 1e-300
             """;
 
-    static Stream<Arguments> accepted() {
+    static Stream<Arguments> acceptHeaders() {
         return Stream.of(
                 arguments("*/*", TEXT + "underscores"),
                 arguments("", TEXT + "underscores"),
@@ -106,8 +106,8 @@ class ScrapesTest extends SharedServer {
     }
 
     @ParameterizedTest(name = "Accept: {0}")
-    @MethodSource("accepted")
-    void answersInTheFormatThatIsPreferred(String accept, String contentType) throws IOException {
+    @MethodSource("acceptHeaders")
+    void negotiatesFormatFromAcceptHeader(String accept, String contentType) throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         // The second Accept header is ignored.
@@ -116,7 +116,7 @@ class ScrapesTest extends SharedServer {
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Content-Type")).isEqualTo(contentType);
         if (contentType.startsWith(PROTOBUF)) {
-            assertThat(Bytes.families(reply.body()).stream().map(MetricFamily::getName))
+            assertThat(Bytes.parseFamilies(reply.body()).stream().map(MetricFamily::getName))
                     .containsExactly("m", "push_failure_time_seconds", "push_time_seconds");
         } else if (contentType.startsWith(OPENMETRICS)) {
             assertThat(reply.text())
@@ -153,15 +153,15 @@ class ScrapesTest extends SharedServer {
             *                            |
             ''                           |
             """)
-    void compressesForThoseWhoWantIt(String accepted, String encoding) throws IOException {
+    void negotiatesCompressionFromAcceptEncoding(String acceptEncoding, String encoding) throws IOException {
         server.put("/metrics/job/a", BODY);
         byte[] plain = server.get(PUSHED).body();
 
-        Reply reply = server.get(PUSHED, "Accept-Encoding: " + accepted);
+        Reply reply = server.get(PUSHED, "Accept-Encoding: " + acceptEncoding);
 
         assertThat(reply.header("Content-Encoding")).isEqualTo(encoding == null ? "" : encoding);
         assertThat(reply.header("Vary")).isEqualTo("Accept, Accept-Encoding");
-        assertThat(Bytes.decoded(reply)).isEqualTo(plain);
+        assertThat(Bytes.decompressBody(reply)).isEqualTo(plain);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -178,15 +178,15 @@ class ScrapesTest extends SharedServer {
             /metrics?collect=node&collect[0]=node                  | true  | true
             /metrics?%zz&x=%&y=%ff&collect[]=pushed                | true  | false
             """)
-    void answersTheHalvesThatAreAskedFor(String target, boolean pushed, boolean own) throws IOException {
+    void collectParameterSelectsPushedOrNodeMetrics(String target, boolean hasPushedMetrics, boolean hasNodeMetrics) throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         String text = server.get(target).text();
 
-        assertThat(text.contains("\nm{") || text.startsWith("# TYPE m ")).isEqualTo(pushed);
-        assertThat(text.contains("\npush_time_seconds{")).isEqualTo(pushed);
-        assertThat(text.contains("\njvm_threads_current")).isEqualTo(own);
-        assertThat(text.contains("\nquorumgate_scrape_stale 0\n")).isEqualTo(own);
+        assertThat(text.contains("\nm{") || text.startsWith("# TYPE m ")).isEqualTo(hasPushedMetrics);
+        assertThat(text.contains("\npush_time_seconds{")).isEqualTo(hasPushedMetrics);
+        assertThat(text.contains("\njvm_threads_current")).isEqualTo(hasNodeMetrics);
+        assertThat(text.contains("\nquorumgate_scrape_stale 0\n")).isEqualTo(hasNodeMetrics);
     }
 
     @ParameterizedTest(name = "{2}")
@@ -195,17 +195,17 @@ class ScrapesTest extends SharedServer {
             ''                     | /pg | http://test/pg
             https://example.org/pg | ''  | https://example.org/pg
             """)
-    void reportsTheUrlOfThePagesForLinksToRunbooks(String externalUrl, String prefix, String url) throws IOException {
+    void exposesWebUiUrlForRunbookLinks(String externalUrl, String prefix, String url) throws IOException {
         try (TestServer other =
-                TestServer.with().externalUrl(externalUrl).routePrefix(prefix).start()) {
+                TestServer.builder().externalUrl(externalUrl).routePrefix(prefix).start()) {
             assertThat(other.get(prefix + NODE).text()).contains("\nquorumgate_web_info{url=\"" + url + "\"} 1\n");
         }
     }
 
     @ParameterizedTest(name = "collect[]={0}")
     @ValueSource(strings = {"", "all", "Pushed", "pushed,node", "go", "%FF", "%zz"})
-    void refusesHalvesThatThereAreNot(String half) throws IOException {
-        Reply reply = server.get("/metrics?collect[]=node&collect[]=" + half);
+    void rejectsUnknownCollectValue(String collectValue) throws IOException {
+        Reply reply = server.get("/metrics?collect[]=node&collect[]=" + collectValue);
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text())
@@ -214,9 +214,9 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void readsNoParametersFromABody() throws IOException {
+    void ignoresParametersInRequestBody() throws IOException {
         Reply reply =
-                server.ask("GET", PUSHED, "collect[]=nonsense", "Content-Type: application/x-www-form-urlencoded");
+                server.request("GET", PUSHED, "collect[]=nonsense", "Content-Type: application/x-www-form-urlencoded");
 
         assertThat(reply.status()).isEqualTo(200);
     }
@@ -229,9 +229,9 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void exposesWhatWasPushed() throws IOException {
+    void textScrapeRoundTripsThroughPush() throws IOException {
         server.put("/metrics/job/a/x/1", BODY);
-        String scraped = withoutTimes(server.get(PUSHED).text());
+        String scraped = withoutPushTimes(server.get(PUSHED).text());
 
         server.log.clear();
         server.put("/metrics/job/a/x/1", scraped);
@@ -239,17 +239,17 @@ class ScrapesTest extends SharedServer {
         assertThat(scraped)
                 .contains("# HELP c Things \\\\ done,\\nall of them.\n")
                 .contains("c{a=\"\\\"x\\\"\",b=\"y\\\\z\\n\",instance=\"\",job=\"a\",x=\"1\"} 1.5\n");
-        assertThat(withoutTimes(server.get(PUSHED).text())).isEqualTo(scraped);
+        assertThat(withoutPushTimes(server.get(PUSHED).text())).isEqualTo(scraped);
     }
 
     @Test
-    void exposesWhatWasPushedInProtobuf() throws IOException {
+    void protobufScrapeRoundTripsThroughPush() throws IOException {
         server.put("/metrics/job/a/x/1", BODY);
         Reply text = server.get(PUSHED);
         Reply scraped = server.get(PUSHED, "Accept: " + DELIMITED);
 
         server.log.clear();
-        server.ask("PUT", "/metrics/job/a/x/1", scraped.body(), "Content-Type: " + Bytes.PROTOBUF);
+        server.request("PUT", "/metrics/job/a/x/1", scraped.body(), "Content-Type: " + Bytes.PROTOBUF);
 
         assertThat(server.get(PUSHED).text()).isEqualTo(text.text());
         assertThat(server.get(PUSHED, "Accept: " + DELIMITED).body()).isEqualTo(scraped.body());
@@ -278,15 +278,15 @@ class ScrapesTest extends SharedServer {
                                 .addPositiveDelta(1)
                                 .addPositiveDelta(2)))
                 .build();
-        server.ask("PUT", "/metrics/job/a", Bytes.delimited(pushed), "Content-Type: " + Bytes.PROTOBUF);
+        server.request("PUT", "/metrics/job/a", Bytes.encodeDelimited(pushed), "Content-Type: " + Bytes.PROTOBUF);
 
         byte[] scraped = server.get(PUSHED, "Accept: " + DELIMITED).body();
 
-        assertThat(Bytes.families(scraped).get(0)).isEqualTo(pushed);
+        assertThat(Bytes.parseFamilies(scraped).get(0)).isEqualTo(pushed);
     }
 
     @Test
-    void writesPushedMetricsTheSameEachTime() throws IOException {
+    void repeatedScrapesOfPushedMetricsAreIdentical() throws IOException {
         server.put("/metrics/job/b", BODY);
         server.put("/metrics/job/a/z/1", BODY);
 
@@ -300,28 +300,28 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void reportsTheNodeAndItsAppliedIndex() throws IOException {
+    void headersReportNodeAppliedIndexAndStateHash() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
-        Reply one = server.get("/metrics");
+        Reply first = server.get("/metrics");
         server.put("/metrics/job/a", "m 2\n");
-        Reply two = server.ask("HEAD", "/metrics", "");
+        Reply second = server.request("HEAD", "/metrics", "");
 
-        assertThat(one.header("Quorumgate-Node")).isEqualTo("n1");
-        assertThat(one.header("Quorumgate-Applied-Index")).isEqualTo("0");
-        assertThat(two.header("Quorumgate-Applied-Index")).isEqualTo("1");
-        assertThat(one.header("Quorumgate-State-Hash"))
+        assertThat(first.header("Quorumgate-Node")).isEqualTo("n1");
+        assertThat(first.header("Quorumgate-Applied-Index")).isEqualTo("0");
+        assertThat(second.header("Quorumgate-Applied-Index")).isEqualTo("1");
+        assertThat(first.header("Quorumgate-State-Hash"))
                 .matches("[0-9a-f]+")
-                .isNotEqualTo(two.header("Quorumgate-State-Hash"));
-        assertThat(one.hasHeader("Quorumgate-Stale")).isFalse();
+                .isNotEqualTo(second.header("Quorumgate-State-Hash"));
+        assertThat(first.hasHeader("Quorumgate-Stale")).isFalse();
     }
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"*/*", "application/openmetrics-text", DELIMITED})
-    void answersHeadWithTheHeadersOfGet(String accept) throws IOException {
+    void headReturnsSameHeadersAsGet(String accept) throws IOException {
         server.put("/metrics/job/a", "m 1\n");
         Reply get = server.get(PUSHED, "Accept: " + accept, "Accept-Encoding: gzip");
 
-        Reply head = server.ask("HEAD", PUSHED, "", "Accept: " + accept, "Accept-Encoding: gzip");
+        Reply head = server.request("HEAD", PUSHED, "", "Accept: " + accept, "Accept-Encoding: gzip");
 
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.body()).isEmpty();
@@ -331,7 +331,7 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void exposesItsOwnMetricsAsOpenMetrics() throws IOException {
+    void exposesNodeMetricsAsOpenMetrics() throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         Reply reply = server.get(NODE, "Accept: application/openmetrics-text");
@@ -342,14 +342,14 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void waitsUntilTheReadIsConfirmed() throws IOException {
-        server.log.hold();
+    void waitsForLinearizableRead() throws IOException {
+        server.log.holdCommandsAndReads();
         try (RawConnection scrape = server.connect();
                 RawConnection push = server.connect()) {
-            push.send(RawConnection.head("PUT", "/metrics/job/a", "Content-Length: 4") + "m 1\n");
-            await().until(() -> server.log.heldCount() == 1);
-            scrape.send(RawConnection.head("GET", PUSHED));
-            await().until(() -> server.log.heldCount() == 2);
+            push.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 4") + "m 1\n");
+            await().until(() -> server.log.pendingCount() == 1);
+            scrape.send(RawConnection.requestHead("GET", PUSHED));
+            await().until(() -> server.log.pendingCount() == 2);
             server.log.release();
 
             assertThat(scrape.receive().text()).contains("m{instance=\"\",job=\"a\"} 1\n");
@@ -358,7 +358,7 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void namesSilentMembersWhenNoMajorityConfirms() throws IOException {
+    void returns503NamingUnreachableMembersWithoutQuorum() throws IOException {
         server.log.failReads(new ReadUnavailableException("no majority: n2 and n3 do not answer"));
 
         for (String target : List.of("/metrics", PUSHED)) {
@@ -370,24 +370,24 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void servesTheNodesOwnMetricsWithoutAMajority() throws IOException {
+    void servesNodeMetricsWithoutQuorum() throws IOException {
         server.log.failReads(new ReadUnavailableException("no majority"));
 
-        Reply own = server.get(NODE);
+        Reply reply = server.get(NODE);
 
-        assertThat(own.status()).isEqualTo(200);
-        assertThat(own.text()).contains("pushgateway_build_info").doesNotContain("push_time_seconds");
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(reply.text()).contains("pushgateway_build_info").doesNotContain("push_time_seconds");
     }
 
     @Test
     void servesAndMarksStaleDataOnlyIfEnabled() throws IOException {
         try (TestServer lenient =
-                TestServer.with().maxStaleness(Duration.ofHours(1)).start()) {
+                TestServer.builder().maxStaleness(Duration.ofHours(1)).start()) {
             lenient.log.failReads(new ReadUnavailableException("no majority"));
             assertThat(lenient.get("/metrics").status())
                     .as("nothing was ever confirmed")
                     .isEqualTo(503);
-            lenient.log.healReads();
+            lenient.log.stopFailingReads();
             lenient.put("/metrics/job/a", "m 1\n");
             assertThat(lenient.get("/metrics").text()).contains("\nquorumgate_scrape_stale 0\n");
 
@@ -401,8 +401,8 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void showsTheMetricsOfThePushgatewayWithoutCountingScrapes() throws IOException {
-        try (TestServer fresh = TestServer.with().start()) {
+    void exposesPushgatewayHttpMetricsWithoutCountingScrapes() throws IOException {
+        try (TestServer fresh = TestServer.builder().start()) {
             fresh.get("/metrics");
             fresh.put("/metrics/job/a", "m 1\n");
             fresh.get("/nope");
@@ -433,7 +433,7 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void mergesOwnAndPushedMetricsOfOneName() throws IOException {
+    void mergesNodeAndPushedMetricsWithSameName() throws IOException {
         server.put(
                 "/metrics/job/a",
                 "# HELP jvm_threads_current Pushed.\n# TYPE jvm_threads_current gauge\njvm_threads_current 7\n");
@@ -454,14 +454,14 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void hidesAndCountsAnOwnMetricThatConflictsWithAPushedType() throws IOException {
+    void hidesAndCountsNodeMetricThatConflictsWithPushedType() throws IOException {
         server.put("/metrics/job/a", "# TYPE jvm_threads_current counter\njvm_threads_current 7\n");
 
         for (String accept : List.of("*/*", DELIMITED)) {
-            double before = hiddenFamilies();
+            double before = hiddenFamilyCount();
             Reply reply = server.get("/metrics", "Accept: " + accept);
             assertThat(reply.status()).isEqualTo(200);
-            await().untilAsserted(() -> assertThat(hiddenFamilies()).isEqualTo(before + 1));
+            await().untilAsserted(() -> assertThat(hiddenFamilyCount()).isEqualTo(before + 1));
         }
         assertThat(server.get("/metrics").text().lines().filter(line -> line.contains("jvm_threads_current")))
                 .containsExactly(
@@ -469,7 +469,7 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void namesEachFamilyOnceAndInOrder() throws IOException {
+    void writesEachFamilyOnceInNameOrder() throws IOException {
         server.put("/metrics/job/a", BODY + "jvm_a 1\nprocess_a 1\nzz 1\n");
 
         List<String> names = server.get("/metrics")
@@ -483,8 +483,8 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void labelsTheOwnMetricsOfEachNode() throws IOException {
-        try (TestServer member = TestServer.with().instance("n1").start()) {
+    void addsConfiguredInstanceLabelToNodeMetrics() throws IOException {
+        try (TestServer member = TestServer.builder().instanceLabel("n1").start()) {
             member.put("/metrics/job/a", "m 1\n");
 
             assertThat(member.get(NODE).text().lines().filter(line -> !line.startsWith("#")))
@@ -496,25 +496,25 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void aClientThatDoesNotReadDelaysNobody() throws IOException {
-        pushMuch(server, "x");
-        try (RawConnection narrow = RawConnection.openNarrow(server.port());
+    void stalledClientDoesNotBlockOtherScrapes() throws IOException {
+        pushLargeGroups(server, "x");
+        try (RawConnection narrow = RawConnection.openWithSmallBuffer(server.port());
                 RawConnection other = server.connect()) {
-            scrapeWithTheAnswerOfTheLog(narrow);
-            scrapeWithTheAnswerOfTheLog(other);
+            startScrapeWithDelayedRead(narrow);
+            startScrapeWithDelayedRead(other);
 
             assertThat(other.receive().status()).isEqualTo(200);
         }
     }
 
     @Test
-    void answersOthersWhenScrapersDoNotRead() throws IOException {
-        try (TestServer busy = TestServer.with().scrapes(1, Duration.ZERO).start()) {
-            pushMuch(busy, "x");
+    void abortsStalledScrapeToServeNewScrape() throws IOException {
+        try (TestServer busy = TestServer.builder().limitScrapes(1, Duration.ZERO).start()) {
+            pushLargeGroups(busy, "x");
             for (int i = 0; i < 3; i++) {
-                try (RawConnection stuck = RawConnection.openNarrow(busy.port())) {
-                    stuck.send(RawConnection.head("GET", PUSHED));
-                    stuck.awaitAnswer();
+                try (RawConnection stuck = RawConnection.openWithSmallBuffer(busy.port())) {
+                    stuck.send(RawConnection.requestHead("GET", PUSHED));
+                    stuck.awaitResponse();
 
                     // The scraper counts as slow only when the buffers of its connection are full.
                     await().until(() -> busy.get(PUSHED).status() == 200);
@@ -525,12 +525,12 @@ class ScrapesTest extends SharedServer {
     }
 
     @Test
-    void aSlowScrapeKeepsItsPlaceUntilItsTimeout() throws IOException {
-        try (TestServer busy = TestServer.with().scrapes(1, Duration.ofDays(1)).start()) {
-            pushMuch(busy, "x");
-            try (RawConnection stuck = RawConnection.openNarrow(busy.port())) {
-                stuck.send(RawConnection.head("GET", PUSHED));
-                stuck.awaitAnswer();
+    void slowScrapeKeepsResponseSlotUntilTimeout() throws IOException {
+        try (TestServer busy = TestServer.builder().limitScrapes(1, Duration.ofDays(1)).start()) {
+            pushLargeGroups(busy, "x");
+            try (RawConnection stuck = RawConnection.openWithSmallBuffer(busy.port())) {
+                stuck.send(RawConnection.requestHead("GET", PUSHED));
+                stuck.awaitResponse();
 
                 Reply refused = busy.get(PUSHED);
                 assertThat(refused.status()).isEqualTo(503);
@@ -545,46 +545,46 @@ class ScrapesTest extends SharedServer {
 
     @ParameterizedTest
     @ValueSource(strings = {PUSHED, "/api/v1/metrics"})
-    void aFullHeapEndsOnlyTheSlowResponsesThatKeepManyReplacedGroups(String target) throws IOException {
-        try (TestServer full = TestServer.with().start();
-                RawConnection outdated = RawConnection.openNarrow(full.port());
-                RawConnection recent = RawConnection.openNarrow(full.port())) {
-            pushMuch(full, "x");
-            outdated.send(RawConnection.head("GET", target)).awaitAnswer();
-            pushMuch(full, "y");
-            recent.send(RawConnection.head("GET", target)).awaitAnswer();
+    void fullHeapAbortsOnlyResponsesRetainingManyReplacedGroups(String target) throws IOException {
+        try (TestServer full = TestServer.builder().start();
+                RawConnection outdated = RawConnection.openWithSmallBuffer(full.port());
+                RawConnection recent = RawConnection.openWithSmallBuffer(full.port())) {
+            pushLargeGroups(full, "x");
+            outdated.send(RawConnection.requestHead("GET", target)).awaitResponse();
+            pushLargeGroups(full, "y");
+            recent.send(RawConnection.requestHead("GET", target)).awaitResponse();
             full.delete("/metrics/job/a/i/9");
 
-            full.readMemory.giveWay(full.log.latest(), List.of());
+            full.readMemory.releaseMemory(full.log.latestView(), List.of());
 
             assertThatThrownBy(outdated::receive).isInstanceOf(IOException.class);
             assertThat(recent.receive().text().length()).isGreaterThan(16 * 900_000);
-            assertThat(full.readMemory.cache().bytes()).isZero();
+            assertThat(full.readMemory.cache().heapBytes()).isZero();
         }
     }
 
     /** Pushes enough data that a scrape exceeds the socket buffers. */
-    private static void pushMuch(TestServer server, String letter) throws IOException {
+    private static void pushLargeGroups(TestServer server, String letter) throws IOException {
         for (int i = 0; i < 16; i++) {
             server.put("/metrics/job/a/i/" + i, "m{v=\"" + letter.repeat(900_000) + "\"} 1\n");
         }
     }
 
     /** Starts a scrape whose state view is delivered on the log's thread. That thread must not write the response. */
-    private static void scrapeWithTheAnswerOfTheLog(RawConnection connection) throws IOException {
-        server.log.hold();
-        connection.send(RawConnection.head("GET", PUSHED));
-        await().until(() -> server.log.heldCount() == 1);
+    private static void startScrapeWithDelayedRead(RawConnection connection) throws IOException {
+        server.log.holdCommandsAndReads();
+        connection.send(RawConnection.requestHead("GET", PUSHED));
+        await().until(() -> server.log.pendingCount() == 1);
         server.log.release();
     }
 
-    private static String withoutTimes(String scrape) {
+    private static String withoutPushTimes(String scrape) {
         return scrape.lines()
                 .filter(line -> !line.matches("(# \\w+ )?push_(failure_)?time_seconds.*"))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    private static double hiddenFamilies() throws IOException {
+    private static double hiddenFamilyCount() throws IOException {
         return server.get(NODE)
                 .text()
                 .lines()

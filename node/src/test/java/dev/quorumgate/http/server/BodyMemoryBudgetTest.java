@@ -26,8 +26,8 @@ class BodyMemoryBudgetTest {
     private static final String GROUP = "/metrics/job/a";
     private static final String PART = "#".repeat(39_999) + "\n";
     private static final String CHUNK = Integer.toHexString(PART.length()) + "\r\n" + PART + "\r\n";
-    private static final String CHUNKED = RawConnection.head("PUT", GROUP, "Transfer-Encoding: chunked");
-    private static final String TWO_PARTS = RawConnection.head("PUT", GROUP, "Content-Length: " + 2 * PART.length());
+    private static final String CHUNKED = RawConnection.requestHead("PUT", GROUP, "Transfer-Encoding: chunked");
+    private static final String TWO_PARTS = RawConnection.requestHead("PUT", GROUP, "Content-Length: " + 2 * PART.length());
     private static final int MEMORY = 400_000;
 
     private final List<RawConnection> clients = new ArrayList<>();
@@ -41,13 +41,13 @@ class BodyMemoryBudgetTest {
 
     @ParameterizedTest(name = "chunked: {0}")
     @ValueSource(booleans = {false, true})
-    void halfReadBodiesAllEndAndAShortOnePassesThem(boolean isChunked) throws IOException {
-        try (TestServer server = patient().start()) {
+    void pausedBodiesAllCompleteAndDoNotBlockSmallBody(boolean isChunked) throws IOException {
+        try (TestServer server = withoutStallDetection().start()) {
             BodyMemoryBudget memory = server.bodies.memory();
             for (int i = 0; i < 40; i++) {
                 send(server, isChunked ? CHUNKED + CHUNK : TWO_PARTS + PART);
             }
-            await().until(() -> memory.paused() + memory.awaited() == 40);
+            await().until(() -> memory.pausedCount() + memory.awaitingClientCount() == 40);
             assertThat(memory.usedBytes()).isLessThan(MEMORY + 2L * PART.length());
             assertThat(server.put(GROUP, "m 1\n").status()).isEqualTo(200);
 
@@ -64,14 +64,14 @@ class BodyMemoryBudgetTest {
 
     @ParameterizedTest(name = "{0} MiB are reserved")
     @ValueSource(longs = {0, 12})
-    void chunkedBodiesLeaveRoomForASmallOne(long reserved) {
-        BodyMemoryBudget memory = new BodyMemoryBudget(16 << 20, RequestBodies.Pace.DEFAULT);
+    void chunkedBodiesLeaveHeadroomForSmallBody(long reserved) {
+        BodyMemoryBudget memory = new BodyMemoryBudget(16 << 20, RequestBodies.MinDataRate.DEFAULT);
         List<BodyMemoryBudget.Reservation> reservations =
                 Stream.generate(memory::newReservation).limit(1000).toList();
         assertThat(memory.newReservation().growTo(reserved << 20, reserved << 20))
                 .isDone();
-        assertThat(reservations.stream().map(reservation -> reservation.growTo(0, BodyMemoryBudget.UNKNOWN)))
-                .anyMatch(room -> !room.isDone());
+        assertThat(reservations.stream().map(reservation -> reservation.growTo(0, BodyMemoryBudget.UNKNOWN_LENGTH)))
+                .anyMatch(grant -> !grant.isDone());
 
         assertThat(memory.newReservation().growTo(100_000, 100_000)).isDone();
 
@@ -79,33 +79,33 @@ class BodyMemoryBudgetTest {
     }
 
     @Test
-    void aNewBodyDoesNotWaitForEachStalledOne() throws IOException {
-        try (TestServer server = TestServer.with().arrivingMemory(MEMORY).start()) {
+    void newBodyOvertakesQueueOfStalledBodies() throws IOException {
+        try (TestServer server = TestServer.builder().inboundBodyMemory(MEMORY).start()) {
             for (int i = 0; i < 100; i++) {
                 send(server, TWO_PARTS + PART);
             }
-            await().until(() -> server.bodies.memory().paused() > 80);
+            await().until(() -> server.bodies.memory().pausedCount() > 80);
 
             assertThat(server.put(GROUP, PART + PART).status()).isEqualTo(200);
 
-            assertThat(server.bodies.memory().paused()).isGreaterThan(50);
+            assertThat(server.bodies.memory().pausedCount()).isGreaterThan(50);
             close();
             await().until(() -> server.bodies.memory().usedBytes() == 0);
         }
     }
 
     @Test
-    void aPauseDoesNotCountAgainstTheClient() throws IOException {
-        try (TestServer server = patient()
-                .pace(Duration.ofSeconds(2), 1 << 30)
+    void waitForMemoryDoesNotCountTowardTimeouts() throws IOException {
+        try (TestServer server = withoutStallDetection()
+                .minBodyRate(Duration.ofSeconds(2), 1 << 30)
                 .idleTimeout(Duration.ofSeconds(2))
                 .start()) {
-            BodyMemoryBudget.Reservation other = occupy(server, MEMORY / 16 * 13);
+            BodyMemoryBudget.Reservation reservation = reserveMemory(server, MEMORY / 16 * 13);
             RawConnection client = send(server, CHUNKED + CHUNK + "0\r\n\r\n");
             await().during(Duration.ofSeconds(3))
-                    .until(() -> server.bodies.memory().paused() == 1 && server.queue.waiting() == 0);
+                    .until(() -> server.bodies.memory().pausedCount() == 1 && server.queue.waitingCount() == 0);
 
-            other.close();
+            reservation.close();
 
             assertThat(client.receive().status()).isEqualTo(200);
         }
@@ -113,26 +113,26 @@ class BodyMemoryBudgetTest {
 
     /** The push must be dropped, because the client may have sent newer values to another node. */
     @Test
-    void aBodyIsDroppedIfItsClientHasGoneDuringALongPause() throws IOException {
-        try (TestServer server = patient().start()) {
-            BodyMemoryBudget.Reservation other = occupy(server, MEMORY);
+    void dropsBodyIfClientDisconnectsDuringLongWaitForMemory() throws IOException {
+        try (TestServer server = withoutStallDetection().start()) {
+            BodyMemoryBudget.Reservation reservation = reserveMemory(server, MEMORY);
             RawConnection client = send(server, TWO_PARTS + PART + PART);
-            client.endSending();
+            client.shutdownOutput();
             await().during(Duration.ofMillis(1100))
-                    .until(() -> server.bodies.memory().paused() == 1);
+                    .until(() -> server.bodies.memory().pausedCount() == 1);
 
-            other.close();
+            reservation.close();
 
             assertThat(client.receive().status()).isEqualTo(503);
-            assertThat(server.log.latest().byKey().size()).isZero();
+            assertThat(server.log.latestView().byKey().size()).isZero();
         }
     }
 
-    private static TestServer.Setup patient() {
-        return TestServer.with().arrivingMemory(MEMORY).slowAfter(Duration.ofDays(1));
+    private static TestServer.Builder withoutStallDetection() {
+        return TestServer.builder().inboundBodyMemory(MEMORY).slowBodyThreshold(Duration.ofDays(1));
     }
 
-    private static BodyMemoryBudget.Reservation occupy(TestServer server, long bytes) {
+    private static BodyMemoryBudget.Reservation reserveMemory(TestServer server, long bytes) {
         BodyMemoryBudget.Reservation reservation = server.bodies.memory().newReservation();
         reservation.growTo(bytes, bytes).join();
         return reservation;

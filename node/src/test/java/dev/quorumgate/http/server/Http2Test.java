@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.http.Http2Client;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.TestCertificates;
 import dev.quorumgate.http.TestServer;
@@ -34,40 +34,40 @@ class Http2Test {
     private Path directory;
 
     @Test
-    void continuesWithOtherRequestsWhenOneIsCancelled() throws Exception {
-        try (TestServer server = start(TestServer.with());
+    void cancelledStreamDoesNotAffectOtherStreams() throws Exception {
+        try (TestServer server = start(TestServer.builder());
                 Http2Client client = new Http2Client(server);
-                Logs logs = Logs.open()) {
-            Http2Client.Exchanged innocent = client.begin("PUT", GROUP, true);
-            innocent.send("m 1\n", false);
-            Http2Client.Exchanged cancelled = client.begin("PUT", "/metrics/job/b", true);
+                LogCapture logs = LogCapture.open()) {
+            Http2Client.Exchange unaffected = client.startRequest("PUT", GROUP, true);
+            unaffected.send("m 1\n", false);
+            Http2Client.Exchange cancelled = client.startRequest("PUT", "/metrics/job/b", true);
             cancelled.send("m 1\n", false);
-            await().until(() -> server.bodies.memory().awaited() == 2);
+            await().until(() -> server.bodies.memory().awaitingClientCount() == 2);
             cancelled.cancel();
-            await().until(() -> server.bodies.memory().awaited() == 1);
+            await().until(() -> server.bodies.memory().awaitingClientCount() == 1);
 
-            innocent.send("n 2\n", true);
-            assertThat(innocent.status()).isEqualTo(200);
-            assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
+            unaffected.send("n 2\n", true);
+            assertThat(unaffected.awaitStatus()).isEqualTo(200);
+            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
             assertThat(logs.events()).isEmpty();
             assertThat(server.log.commands()).hasSize(1);
         }
     }
 
     @Test
-    void pausedBodiesLeaveTheConnectionToTheOneThatIsRead() throws Exception {
-        try (TestServer server = start(TestServer.with().arrivingMemory(1).slowAfter(Duration.ofDays(1)));
+    void pausedStreamsDoNotBlockActiveStream() throws Exception {
+        try (TestServer server = start(TestServer.builder().inboundBodyMemory(1).slowBodyThreshold(Duration.ofDays(1)));
                 Http2Client client = new Http2Client(server)) {
-            List<Http2Client.Exchanged> pushes = new ArrayList<>();
+            List<Http2Client.Exchange> pushes = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
-                pushes.add(client.begin("PUT", GROUP, true));
+                pushes.add(client.startRequest("PUT", GROUP, true));
             }
-            await().until(() -> server.bodies.memory().paused() == 29);
+            await().until(() -> server.bodies.memory().pausedCount() == 29);
 
             pushes.forEach(push -> push.send("#".repeat(200_000) + "\n", true));
 
-            for (Http2Client.Exchanged push : pushes) {
-                assertThat(push.status()).isEqualTo(200);
+            for (Http2Client.Exchange push : pushes) {
+                assertThat(push.awaitStatus()).isEqualTo(200);
             }
         }
     }
@@ -81,24 +81,24 @@ class Http2Test {
         "GET, /api/v1/metrics, api/v1/metrics, 200, true"
     })
     @SuppressWarnings("try") // the client closes its connection early
-    void countsARequestThatIsCancelledWhileItWaitsAndLogsNoFault(
+    void countsCancelledPendingRequestWithoutLoggingError(
             String method, String path, String handler, int status, boolean closes) throws Exception {
-        try (TestServer server = start(TestServer.with().held(Duration.ZERO));
+        try (TestServer server = start(TestServer.builder().lateRequestThreshold(Duration.ZERO));
                 Http2Client client = new Http2Client(server);
-                Logs logs = Logs.open()) {
-            server.log.hold();
-            Http2Client.Exchanged request = client.begin(method, path, false);
-            await().until(() -> server.log.heldCount() == 1);
+                LogCapture logs = LogCapture.open()) {
+            server.log.holdCommandsAndReads();
+            Http2Client.Exchange request = client.startRequest(method, path, false);
+            await().until(() -> server.log.pendingCount() == 1);
             if (closes) {
                 client.close();
-                await().until(() -> server.connections() == 0);
+                await().until(() -> server.connectionCount() == 0);
             } else {
                 request.cancel();
-                assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
+                assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
             }
             server.log.release();
 
-            await().untilAsserted(() -> assertThat(ownMetrics(server))
+            await().untilAsserted(() -> assertThat(scrapeNodeMetrics(server))
                     .contains("pushgateway_http_requests_total{code=\"" + status + "\",handler=\"" + handler + "\""));
             assertThat(server.refusals.entries()).hasSize(method.equals("PUT") ? 1 : 0);
             // The test's TLS client logs a warning that it trusts any certificate.
@@ -106,43 +106,43 @@ class Http2Test {
         }
     }
 
-    private static String ownMetrics(TestServer server) throws Exception {
+    private static String scrapeNodeMetrics(TestServer server) throws Exception {
         try (RawConnection connection = RawConnection.openTls(server.port())) {
             return connection
-                    .send(RawConnection.head("GET", "/metrics?collect[]=node"))
+                    .send(RawConnection.requestHead("GET", "/metrics?collect[]=node"))
                     .receive()
                     .text();
         }
     }
 
     @Test
-    void abortsOnlyTheResponseThatIsNotRead() throws Exception {
-        try (TestServer server = start(TestServer.with().scrapes(1, Duration.ZERO));
+    void resetsOnlyStreamWithUnreadResponse() throws Exception {
+        try (TestServer server = start(TestServer.builder().limitScrapes(1, Duration.ZERO));
                 Http2Client client = new Http2Client(server)) {
-            Http2Client.Exchanged push = client.begin("PUT", GROUP, true);
+            Http2Client.Exchange push = client.startRequest("PUT", GROUP, true);
             push.send("m{v=\"" + "x".repeat(900_000) + "\"} 1\n", true); // exceeds the client's window
-            assertThat(push.status()).isEqualTo(200);
-            Http2Client.Exchanged stuck = client.begin("GET", "/metrics", false);
-            assertThat(stuck.status()).isEqualTo(200);
+            assertThat(push.awaitStatus()).isEqualTo(200);
+            Http2Client.Exchange stuck = client.startRequest("GET", "/metrics", false);
+            assertThat(stuck.awaitStatus()).isEqualTo(200);
 
             // The first response counts as slow only once the server has filled the client's window.
-            await().until(() -> client.begin("GET", "/metrics", false).status() == 200);
+            await().until(() -> client.startRequest("GET", "/metrics", false).awaitStatus() == 200);
 
             stuck.awaitReset();
-            assertThat(client.begin("GET", "/-/healthy", false).status()).isEqualTo(200);
+            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"/-/healthy, 200", "/nope, 404", "/api/v2/status, 200", "/api/v2/openapi.json, 200"})
-    void keepsNoThreadForSmallAnswersThatAreNotRead(String path, int status) throws Exception {
-        try (TestServer server = start(TestServer.with());
+    void unreadSmallResponsesDoNotBlockThreads(String path, int status) throws Exception {
+        try (TestServer server = start(TestServer.builder());
                 Http2Client first = new Http2Client(server, 0);
                 Http2Client second = new Http2Client(server, 0);
                 Http2Client third = new Http2Client(server, 0)) {
             for (Http2Client client : List.of(first, second, third)) {
                 for (int i = 0; i < 100; i++) { // in total, more than the thread pool size
-                    assertThat(client.begin("GET", path, false).status()).isEqualTo(status);
+                    assertThat(client.startRequest("GET", path, false).awaitStatus()).isEqualTo(status);
                 }
             }
         }
@@ -150,46 +150,46 @@ class Http2Test {
 
     /** curl 7.88 resets finished streams. By default, Jetty allows only 128 resets per second. */
     @Test
-    void keepsTheConnectionOfAClientThatResetsFinishedStreams() throws Exception {
-        try (TestServer server = start(TestServer.with());
+    void keepsConnectionWhenClientResetsFinishedStreams() throws Exception {
+        try (TestServer server = start(TestServer.builder());
                 Http2Client client = new Http2Client(server)) {
-            List<Http2Client.Exchanged> finished = new ArrayList<>();
+            List<Http2Client.Exchange> finished = new ArrayList<>();
             for (int i = 0; i < 150; i++) {
-                Http2Client.Exchanged push = client.begin("PUT", GROUP, false);
-                assertThat(push.status()).isEqualTo(200);
+                Http2Client.Exchange push = client.startRequest("PUT", GROUP, false);
+                assertThat(push.awaitStatus()).isEqualTo(200);
                 finished.add(push);
             }
 
             client.reset(finished);
             client.reset(finished); // simulates the server's reset of a stream with an unread body
 
-            Http2Client.Exchanged last = client.begin("GET", "/-/healthy", false);
-            assertThat(last.status()).isEqualTo(200);
+            Http2Client.Exchange last = client.startRequest("GET", "/-/healthy", false);
+            assertThat(last.awaitStatus()).isEqualTo(200);
             client.reset(Collections.nCopies(150, last));
             assertThat(client.awaitGoAway()).isEqualTo("invalid_rst_stream_frame_rate");
         }
     }
 
     @Test
-    void closesTheConnectionOfAClientThatResetsManyStreamsBeforeTheirResponse() throws Exception {
-        try (TestServer server = start(TestServer.with());
+    void closesConnectionWhenClientResetsManyInFlightStreams() throws Exception {
+        try (TestServer server = start(TestServer.builder());
                 Http2Client client = new Http2Client(server)) {
-            List<Http2Client.Exchanged> unanswered = new ArrayList<>();
+            List<Http2Client.Exchange> inFlight = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 // Responses to other requests must not exempt these resets from the rate limit.
-                assertThat(client.begin("PUT", GROUP, false).status()).isEqualTo(200);
-                Http2Client.Exchanged push = client.begin("PUT", GROUP, true);
-                unanswered.addAll(List.of(push, push));
+                assertThat(client.startRequest("PUT", GROUP, false).awaitStatus()).isEqualTo(200);
+                Http2Client.Exchange push = client.startRequest("PUT", GROUP, true);
+                inFlight.addAll(List.of(push, push));
             }
 
-            client.reset(unanswered);
+            client.reset(inFlight);
 
             assertThat(client.awaitGoAway()).isEqualTo("invalid_rst_stream_frame_rate");
         }
     }
 
-    private TestServer start(TestServer.Setup setup) throws IOException {
-        return setup.webConfig(Files.writeString(directory.resolve("web.yml"), TestCertificates.server("ec")))
+    private TestServer start(TestServer.Builder setup) throws IOException {
+        return setup.webConfig(Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("ec")))
                 .start();
     }
 }

@@ -12,7 +12,7 @@ import dev.quorumgate.common.concurrent.PauseDetector;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
@@ -41,10 +41,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ProtocolTest extends SharedServer {
     private static final String GROUP = "/metrics/job/a";
-    private static final String PUSH = RawConnection.head("PUT", GROUP, "Content-Length: 4") + "m 1\n";
-    private static final String HEALTHY = RawConnection.head("GET", "/-/healthy");
+    private static final String PUSH = RawConnection.requestHead("PUT", GROUP, "Content-Length: 4") + "m 1\n";
+    private static final String HEALTHY = RawConnection.requestHead("GET", "/-/healthy");
 
-    static Stream<Arguments> noRequests() {
+    static Stream<Arguments> malformedRequests() {
         String push = "PUT /metrics/job/a HTTP/1.1\r\nHost: a\r\n";
         return Stream.of(
                 arguments("words", "hello\r\n\r\n", 400, "400 Bad Request: No URI"),
@@ -116,17 +116,17 @@ class ProtocolTest extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("noRequests")
-    void refusesInTextWhatIsNoRequestAndClosesTheConnection(String name, String request, int status, String text)
+    @MethodSource("malformedRequests")
+    void rejectsMalformedRequestInPlainTextAndClosesConnection(String name, String request, int status, String message)
             throws IOException {
         try (RawConnection connection = server.connect()) {
-            sendAsMuchAsIsTaken(connection, request);
+            sendIgnoringErrors(connection, request);
 
             Reply reply = connection.receive();
             assertThat(reply.status()).isEqualTo(status);
             assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
-            assertThat(reply.text()).startsWith(text).endsWith("\n").doesNotContain("<html", "org.", "Exception");
-            assertThat(connection.isEnded()).isTrue();
+            assertThat(reply.text()).startsWith(message).endsWith("\n").doesNotContain("<html", "org.", "Exception");
+            assertThat(connection.isClosedByServer()).isTrue();
         }
         assertThat(server.log.commands()).isEmpty();
     }
@@ -135,7 +135,7 @@ class ProtocolTest extends SharedServer {
      * Sends a request and ignores write errors, because the server may respond and close the connection before a long
      * request is fully sent.
      */
-    private static void sendAsMuchAsIsTaken(RawConnection connection, String request) {
+    private static void sendIgnoringErrors(RawConnection connection, String request) {
         try {
             connection.send(request);
         } catch (IOException e) {
@@ -151,24 +151,24 @@ class ProtocolTest extends SharedServer {
     void prefersChunksToContentLengthAndClosesTheConnection() throws IOException {
         try (RawConnection connection = server.connect()) {
             connection.send(
-                    RawConnection.head("PUT", "/metrics/job/a", "Content-Length: 3", "Transfer-Encoding: chunked")
+                    RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 3", "Transfer-Encoding: chunked")
                             + "4\r\nm 1\n\r\n0\r\n\r\n");
 
             assertThat(connection.receive().status()).isEqualTo(200);
-            assertThat(connection.isEnded()).isTrue();
+            assertThat(connection.isClosedByServer()).isTrue();
         }
         assertThat(server.get("/metrics?collect[]=pushed").text()).contains("m{instance=\"\",job=\"a\"} 1\n");
     }
 
     @Test
-    void answersRequestsThatComeTogetherInTheirOrder() throws IOException {
-        server.log.hold();
+    void respondsToPipelinedRequestsInOrder() throws IOException {
+        server.log.holdCommandsAndReads();
         try (RawConnection connection = server.connect()) {
             connection.send(PUSH
                     + HEALTHY
-                    + RawConnection.head("GET", "/nope")
-                    + RawConnection.head("GET", "/metrics?collect[]=pushed"));
-            await().until(() -> server.log.heldCount() == 1);
+                    + RawConnection.requestHead("GET", "/nope")
+                    + RawConnection.requestHead("GET", "/metrics?collect[]=pushed"));
+            await().until(() -> server.log.pendingCount() == 1);
             server.log.release();
 
             assertThat(connection.receive().text()).isEmpty();
@@ -179,11 +179,11 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void answersHttp10Clients() throws IOException {
+    void supportsHttp10Clients() throws IOException {
         try (RawConnection connection = server.connect()) {
             connection.send("PUT /metrics/job/a HTTP/1.0\r\nContent-Length: 4\r\n\r\nm 1\n");
             assertThat(connection.receive().status()).isEqualTo(200);
-            assertThat(connection.isEnded()).isTrue();
+            assertThat(connection.isClosedByServer()).isTrue();
         }
         try (RawConnection connection = server.connect()) {
             for (int i = 0; i < 2; i++) {
@@ -201,12 +201,12 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void answersOptionsForTheWholeServer() throws IOException {
-        Reply reply = server.ask("OPTIONS", "*", "");
+    void acceptsAsteriskTargetOnlyForOptions() throws IOException {
+        Reply reply = server.request("OPTIONS", "*", "");
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Content-Length")).isEqualTo("0");
-        assertThat(server.ask("GET", "*", "").status()).isEqualTo(400);
+        assertThat(server.request("GET", "*", "").status()).isEqualTo(400);
     }
 
     @Test
@@ -220,15 +220,15 @@ class ProtocolTest extends SharedServer {
 
     /** A request path can be a megabyte long, so caching paths could fill the heap. */
     @Test
-    void keepsNoPathsOfPastRequests() throws IOException {
+    void doesNotRetainPathsOfCompletedRequests() throws IOException {
         List<WeakReference<String>> paths = new CopyOnWriteArrayList<>();
-        try (HttpServer recording = server.serveWith(
+        try (HttpServer recording = server.serveWithExtraRoute(
                 "/long/*", ctx -> paths.add(new WeakReference<>(ctx.req().getPathInfo())))) {
             for (String path : List.of("/long/first", "/long/second")) {
                 try (RawConnection connection =
                         RawConnection.open(recording.addresses().get(0).port())) {
                     assertThat(connection
-                                    .send(RawConnection.head("GET", path))
+                                    .send(RawConnection.requestHead("GET", path))
                                     .receive()
                                     .status())
                             .isEqualTo(200);
@@ -251,17 +251,17 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void namesAClientWithAnIpv6AddressInBrackets() throws IOException {
+    void formatsIpv6ClientAddressInBrackets() throws IOException {
         byte[] address = new byte[16];
         address[15] = 1;
         InetAddress loopback = InetAddress.getByAddress(address);
 
-        try (TestServer six = TestServer.with().host("::1").start();
-                RawConnection connection = RawConnection.open(new InetSocketAddress(loopback, six.port()))) {
-            connection.send(RawConnection.head("PUT", GROUP, "Content-Length: 6") + "m 1 5\n");
+        try (TestServer ipv6Server = TestServer.builder().host("::1").start();
+                RawConnection connection = RawConnection.open(new InetSocketAddress(loopback, ipv6Server.port()))) {
+            connection.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 6") + "m 1 5\n");
             assertThat(connection.receive().status()).isEqualTo(400);
 
-            assertThat(six.log.commands())
+            assertThat(ipv6Server.log.commands())
                     .singleElement()
                     .isInstanceOfSatisfying(
                             Command.RecordFailure.class,
@@ -270,18 +270,18 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void finishesRequestsDuringShutdownAndAcceptsNoNewOnes() throws Exception {
-        TestServer stopping = TestServer.with().start();
+    void shutdownFinishesInFlightRequestsAndRejectsNewConnections() throws Exception {
+        TestServer stopping = TestServer.builder().start();
         int port = stopping.port();
-        stopping.log.hold();
+        stopping.log.holdCommandsAndReads();
         try (RawConnection idle = stopping.connect();
                 RawConnection push = stopping.connect();
                 RawConnection scrape = stopping.connect()) {
             assertThat(idle.send(HEALTHY).receive().status()).isEqualTo(200);
             push.send(PUSH);
-            await().until(() -> stopping.log.heldCount() == 1);
-            scrape.send(RawConnection.head("GET", "/metrics?collect[]=pushed"));
-            await().until(() -> stopping.log.heldCount() == 2);
+            await().until(() -> stopping.log.pendingCount() == 1);
+            scrape.send(RawConnection.requestHead("GET", "/metrics?collect[]=pushed"));
+            await().until(() -> stopping.log.pendingCount() == 2);
 
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::stop);
             await().untilAsserted(() ->
@@ -291,8 +291,8 @@ class ProtocolTest extends SharedServer {
 
             assertThat(push.receive().status()).isEqualTo(200);
             assertThat(scrape.receive().text()).contains("m{instance=\"\",job=\"a\"} 1\n");
-            assertThat(push.isEnded()).isTrue();
-            assertThat(idle.isEnded()).isTrue();
+            assertThat(push.isClosedByServer()).isTrue();
+            assertThat(idle.isClosedByServer()).isTrue();
             stopped.get();
         }
         stopping.close();
@@ -304,9 +304,9 @@ class ProtocolTest extends SharedServer {
             // The total exceeds the socket buffers, so that the server is still writing at the disconnect.
             server.put(GROUP + "/i/" + i, "m{v=\"" + "x".repeat(900_000) + "\"} 1\n");
         }
-        try (Logs logs = Logs.open(Level.DEBUG, RequestFailureHandler.class);
-                RawConnection narrow = RawConnection.openNarrow(server.port())) {
-            narrow.send(RawConnection.head("GET", "/metrics?collect[]=pushed"));
+        try (LogCapture logs = LogCapture.open(Level.DEBUG, RequestFailureHandler.class);
+                RawConnection narrow = RawConnection.openWithSmallBuffer(server.port())) {
+            narrow.send(RawConnection.requestHead("GET", "/metrics?collect[]=pushed"));
             narrow.reset();
 
             await().until(() -> !logs.events().isEmpty());
@@ -321,15 +321,15 @@ class ProtocolTest extends SharedServer {
     @Test
     void toleratesAClientThatDisconnectsBeforeTheResponse() throws IOException {
         // On a busy machine, the push would otherwise count as late, and be dropped.
-        try (TestServer patient = TestServer.with()
-                        .pauses(new PauseDetector(() -> new SuspendAwareInstant(0, 0)))
-                        .held(Duration.ofHours(1))
+        try (TestServer patient = TestServer.builder()
+                        .pauseDetector(new PauseDetector(() -> new SuspendAwareInstant(0, 0)))
+                        .lateRequestThreshold(Duration.ofHours(1))
                         .start();
-                Logs logs = Logs.open()) {
-            patient.log.hold();
+                LogCapture logs = LogCapture.open()) {
+            patient.log.holdCommandsAndReads();
             try (RawConnection connection = patient.connect()) {
                 connection.send(PUSH);
-                await().until(() -> patient.log.heldCount() == 1);
+                await().until(() -> patient.log.pendingCount() == 1);
                 connection.reset();
             }
             patient.log.release();
@@ -343,13 +343,13 @@ class ProtocolTest extends SharedServer {
     /** This test waits for the full shutdown timeout of 20 seconds. */
     @Tag("long")
     @Test
-    void abortsRequestsThatOutlastTheStopTimeout() throws IOException {
-        TestServer stopping = TestServer.with().start();
-        stopping.log.hold();
-        try (Logs logs = Logs.open();
+    void abortsRequestsAfterShutdownTimeout() throws IOException {
+        TestServer stopping = TestServer.builder().start();
+        stopping.log.holdCommandsAndReads();
+        try (LogCapture logs = LogCapture.open();
                 RawConnection push = stopping.connect()) {
             push.send(PUSH);
-            await().until(() -> stopping.log.heldCount() == 1);
+            await().until(() -> stopping.log.pendingCount() == 1);
 
             stopping.stop();
 
@@ -363,35 +363,35 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void closesIdleConnections() throws IOException {
-        try (Logs logs = Logs.open();
-                TestServer impatient = TestServer.with()
+    void closesConnectionsThatStallDuringRequest() throws IOException {
+        try (LogCapture logs = LogCapture.open();
+                TestServer impatient = TestServer.builder()
                         .idleTimeout(Duration.ofSeconds(3))
-                        .pace(Duration.ofSeconds(4), 1 << 30)
+                        .minBodyRate(Duration.ofSeconds(4), 1 << 30)
                         .start();
                 RawConnection head = impatient.connect();
                 RawConnection body = impatient.connect()) {
             head.send("PUT /metrics/job/a HTTP/1.1\r\nHost:");
-            body.send(RawConnection.head("PUT", GROUP, "Content-Length: 100") + "m 1\n");
+            body.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 100") + "m 1\n");
 
             Reply reply = body.receive();
             assertThat(reply.status()).isEqualTo(408);
             assertThat(reply.text()).isEqualTo("the body arrived too slowly; nothing was stored\n");
-            assertThat(body.isEnded()).isTrue();
-            assertThat(head.isEnded()).isTrue();
+            assertThat(body.isClosedByServer()).isTrue();
+            assertThat(head.isClosedByServer()).isTrue();
             assertThat(impatient.log.commands()).isEmpty();
             assertThat(logs.events()).isEmpty();
         }
     }
 
     @Test
-    void aRequestThatWaitsForTheLogIsNotIdle() throws IOException {
+    void requestWaitingForRaftLogSurvivesIdleTimeout() throws IOException {
         try (TestServer impatient =
-                        TestServer.with().idleTimeout(Duration.ofSeconds(3)).start();
+                        TestServer.builder().idleTimeout(Duration.ofSeconds(3)).start();
                 RawConnection push = impatient.connect()) {
-            impatient.log.hold();
+            impatient.log.holdCommandsAndReads();
             push.send(PUSH);
-            await().until(() -> impatient.log.heldCount() == 1);
+            await().until(() -> impatient.log.pendingCount() == 1);
             awaitIdleTimeout(impatient);
             awaitIdleTimeout(impatient);
             impatient.log.release();
@@ -403,7 +403,7 @@ class ProtocolTest extends SharedServer {
     @Test
     void keepsConnectionsOpenBetweenRequests() throws IOException {
         try (TestServer impatient =
-                        TestServer.with().idleTimeout(Duration.ofSeconds(1)).start();
+                        TestServer.builder().idleTimeout(Duration.ofSeconds(1)).start();
                 RawConnection unused = impatient.connect();
                 RawConnection client = impatient.connect()) {
             client.send(PUSH);
@@ -412,18 +412,18 @@ class ProtocolTest extends SharedServer {
             awaitIdleTimeout(impatient);
             awaitIdleTimeout(impatient);
 
-            for (RawConnection each : List.of(client, unused)) {
-                each.send(PUSH);
-                assertThat(each.receive().status()).isEqualTo(200);
+            for (RawConnection connection : List.of(client, unused)) {
+                connection.send(PUSH);
+                assertThat(connection.receive().status()).isEqualTo(200);
             }
         }
     }
 
     @Test
-    void keepsNoFurtherConnectionsWhenThereAreTooMany() throws IOException {
-        try (TestServer crowded = TestServer.with()
+    void disablesKeepAliveWhenTooManyConnectionsAreOpen() throws IOException {
+        try (TestServer crowded = TestServer.builder()
                         .idleTimeout(Duration.ofSeconds(1))
-                        .restingMax(1)
+                        .keepAliveConnectionsMax(1)
                         .start();
                 RawConnection unused = crowded.connect();
                 RawConnection client = crowded.connect()) {
@@ -431,15 +431,15 @@ class ProtocolTest extends SharedServer {
 
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.header("Connection")).isEqualTo("close");
-            assertThat(client.isEnded()).isTrue();
-            assertThat(unused.isEnded()).isTrue();
+            assertThat(client.isClosedByServer()).isTrue();
+            assertThat(unused.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void keepsNoConnectionAfterALongRequest() throws IOException {
+    void closesConnectionAfterRequestWithLongHeaders() throws IOException {
         try (RawConnection client = server.connect()) {
-            Reply reply = client.send(RawConnection.head("GET", "/-/healthy", "Cookie: " + "x".repeat(5000)))
+            Reply reply = client.send(RawConnection.requestHead("GET", "/-/healthy", "Cookie: " + "x".repeat(5000)))
                     .receive();
 
             assertThat(reply.status()).isEqualTo(200);
@@ -448,14 +448,14 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void closesAConnectionThatStaysOpenAfterTheLastResponse() throws IOException {
+    void closesLingeringConnectionAfterFinalResponse() throws IOException {
         try (TestServer impatient =
-                        TestServer.with().idleTimeout(Duration.ofSeconds(1)).start();
+                        TestServer.builder().idleTimeout(Duration.ofSeconds(1)).start();
                 RawConnection client = impatient.connect()) {
-            client.send(RawConnection.head("GET", "/-/healthy", "Connection: close"));
+            client.send(RawConnection.requestHead("GET", "/-/healthy", "Connection: close"));
             assertThat(client.receive().status()).isEqualTo(200);
 
-            await().until(() -> impatient.connections() == 0);
+            await().until(() -> impatient.connectionCount() == 0);
         }
     }
 
@@ -465,14 +465,14 @@ class ProtocolTest extends SharedServer {
     private static void awaitIdleTimeout(TestServer server) throws IOException {
         try (RawConnection head = server.connect()) {
             head.send("PUT /metrics/job/a HTTP/1.1\r\nHost:");
-            assertThat(head.isEnded()).isTrue();
+            assertThat(head.isClosedByServer()).isTrue();
         }
     }
 
     @Test
-    void explainsWhatToDoAboutAPortInUse() throws IOException {
+    void suggestsRemedyWhenPortIsInUse() throws IOException {
         WebConfigFile noConfig = WebConfigFile.open(Optional.empty());
-        NodeConfig.Web web = NodeConfig.Web.on(List.of(new ListenAddress("localhost", server.port())));
+        NodeConfig.Web web = NodeConfig.Web.withDefaults(List.of(new ListenAddress("localhost", server.port())));
         assertThatThrownBy(() -> HttpServer.start(
                         noRoutes -> {}, web, noConfig, ServerLimits.of(HeapBudgets.ofThisProcess(), 1 << 20, false)))
                 .isInstanceOf(IOException.class)
@@ -485,26 +485,26 @@ class ProtocolTest extends SharedServer {
     }
 
     @Test
-    void unfinishedLongHeadersShareTheirMemory() throws Exception {
-        String begun = "PUT /metrics/job/a HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(1_000_000);
+    void rejectsLongHeadersWhileHeaderMemoryIsExhausted() throws Exception {
+        String partialRequest = "PUT /metrics/job/a HTTP/1.1\r\nHost: a\r\nX: " + "x".repeat(1_000_000);
         String header = "X: " + "x".repeat(400_000);
-        try (TestServer own = TestServer.with().start()) {
+        try (TestServer dedicated = TestServer.builder().start()) {
             List<RawConnection> slow = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                slow.add(own.connect().send(begun));
+                slow.add(dedicated.connect().send(partialRequest));
             }
-            await().until(() -> own.headers.usedBytes() > 15_800_000);
+            await().until(() -> dedicated.headers.usedBytes() > 15_800_000);
 
-            Reply refused = own.put("/metrics/job/a", "m 1\n", header);
+            Reply refused = dedicated.put("/metrics/job/a", "m 1\n", header);
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.text()).contains("memory reserved for long headers");
-            assertThat(own.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
+            assertThat(dedicated.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
 
-            for (RawConnection each : slow) {
-                each.close();
+            for (RawConnection connection : slow) {
+                connection.close();
             }
-            await().until(() -> own.headers.usedBytes() == 0);
-            assertThat(own.put("/metrics/job/a", "m 1\n", header).status()).isEqualTo(200);
+            await().until(() -> dedicated.headers.usedBytes() == 0);
+            assertThat(dedicated.put("/metrics/job/a", "m 1\n", header).status()).isEqualTo(200);
         }
     }
 }

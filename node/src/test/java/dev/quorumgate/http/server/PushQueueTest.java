@@ -33,25 +33,25 @@ class PushQueueTest {
     }
 
     @Test
-    void pushesAreStoredInTheOrderOfTheirArrival() throws IOException {
-        try (TestServer server = TestServer.with().oneAtATime(10).start()) {
-            lineUp(server, "a", "b", "c", "d", "e");
-            assertThat(server.log.heldCount()).isOne();
+    void storesPushesInArrivalOrder() throws IOException {
+        try (TestServer server = TestServer.builder().serialPushQueue(10).start()) {
+            enqueuePushes(server, "a", "b", "c", "d", "e");
+            assertThat(server.log.pendingCount()).isOne();
 
             server.log.release();
 
             for (RawConnection client : clients) {
                 assertThat(client.receive().status()).isEqualTo(200);
             }
-            assertThat(server.log.keys()).extracting(GroupingKey::job).containsExactly("a", "b", "c", "d", "e");
+            assertThat(server.log.commandKeys()).extracting(GroupingKey::job).containsExactly("a", "b", "c", "d", "e");
             await().until(() -> server.queue.usedBytes() == 0);
         }
     }
 
     @Test
-    void aFullQueueRefusesPushesAndAnswersReads() throws IOException {
-        try (TestServer server = TestServer.with().oneAtATime(2).start()) {
-            lineUp(server, "a", "b", "c");
+    void fullQueueRejectsWritesButServesReads() throws IOException {
+        try (TestServer server = TestServer.builder().serialPushQueue(2).start()) {
+            enqueuePushes(server, "a", "b", "c");
 
             for (Reply refused : List.of(
                     server.put("/metrics/job/d", "m 1\n"),
@@ -70,14 +70,14 @@ class PushQueueTest {
     }
 
     @Test
-    void aSlowBodyAndARefusedRequestDelayNoOtherPush() throws IOException {
-        try (TestServer server = TestServer.with().oneAtATime(10).start()) {
+    void slowBodyAndRejectedRequestDoNotBlockOtherPushes() throws IOException {
+        try (TestServer server = TestServer.builder().serialPushQueue(10).start()) {
             RawConnection slow = connect(server);
-            slow.send(RawConnection.head("PUT", "/metrics/job/slow", "Content-Length: 4") + "m 1");
+            slow.send(RawConnection.requestHead("PUT", "/metrics/job/slow", "Content-Length: 4") + "m 1");
             RawConnection refused = connect(server);
-            refused.send(RawConnection.head("PUT", "/nope", "Content-Length: 4") + "m 1");
+            refused.send(RawConnection.requestHead("PUT", "/nope", "Content-Length: 4") + "m 1");
             assertThat(refused.receive().status()).isEqualTo(404);
-            await().until(() -> server.bodies.memory().awaited() == 1);
+            await().until(() -> server.bodies.memory().awaitingClientCount() == 1);
 
             assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
             assertThat(slow.send("\n").receive().status()).isEqualTo(200);
@@ -86,36 +86,36 @@ class PushQueueTest {
     }
 
     @Test
-    void aWrongPasswordNeedsNoTurn(@TempDir Path directory) throws IOException {
+    void rejectsWrongPasswordWithoutQueuing(@TempDir Path directory) throws IOException {
         Path config = Files.writeString(
                 directory.resolve("web.yml"),
                 "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n");
         try (TestServer server =
-                TestServer.with().oneAtATime(10).webConfig(config).start()) {
+                TestServer.builder().serialPushQueue(10).webConfig(config).start()) {
             server.log.holdCommands();
-            RawConnection right = connect(server);
-            right.send(RawConnection.head("PUT", "/metrics/job/a", "Authorization: Basic ZXRsOnNlY3JldA=="));
-            await().until(() -> server.log.heldCount() == 1);
+            RawConnection authenticated = connect(server);
+            authenticated.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Authorization: Basic ZXRsOnNlY3JldA=="));
+            await().until(() -> server.log.pendingCount() == 1);
 
             assertThat(server.put("/metrics/job/b", "", "Authorization: Basic ZXRsOndyb25n")
                             .status())
                     .isEqualTo(401);
 
             server.log.release();
-            assertThat(right.receive().status()).isEqualTo(200);
+            assertThat(authenticated.receive().status()).isEqualTo(200);
         }
     }
 
     /** Queued pushes must survive the idle timeout, because shutdown shortens it to half a second. */
     @Test
-    void aWaitingPushOutlastsTheIdleTimeout() throws IOException {
-        try (TestServer server = TestServer.with()
-                .oneAtATime(10)
+    void queuedPushSurvivesIdleTimeout() throws IOException {
+        try (TestServer server = TestServer.builder()
+                .serialPushQueue(10)
                 .idleTimeout(Duration.ofSeconds(1))
                 .start()) {
-            lineUp(server, "a", "b");
-            try (RawConnection younger = server.connect()) {
-                assertThat(younger.send("PUT /").isEnded()).isTrue();
+            enqueuePushes(server, "a", "b");
+            try (RawConnection stalled = server.connect()) {
+                assertThat(stalled.send("PUT /").isClosedByServer()).isTrue();
             }
 
             server.log.release();
@@ -124,11 +124,11 @@ class PushQueueTest {
         }
     }
 
-    private void lineUp(TestServer server, String... jobs) throws IOException {
+    private void enqueuePushes(TestServer server, String... jobs) throws IOException {
         server.log.holdCommands();
         for (String job : jobs) {
-            connect(server).send(RawConnection.head("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n");
-            await().until(() -> server.log.heldCount() == 1 && server.queue.waiting() == clients.size() - 1);
+            connect(server).send(RawConnection.requestHead("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n");
+            await().until(() -> server.log.pendingCount() == 1 && server.queue.waitingCount() == clients.size() - 1);
         }
     }
 

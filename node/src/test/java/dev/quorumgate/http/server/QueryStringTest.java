@@ -27,7 +27,7 @@ class QueryStringTest {
 
     @ParameterizedTest(name = "?{0}")
     @MethodSource("queries")
-    void givesTheValuesOfAParameterInTheirOrder(String query, List<String> values) {
-        assertThat(QueryString.values(query, "x")).isEqualTo(values);
+    void returnsDecodedParameterValuesInOrder(String query, List<String> values) {
+        assertThat(QueryString.parseValues(query, "x")).isEqualTo(values);
     }
 }

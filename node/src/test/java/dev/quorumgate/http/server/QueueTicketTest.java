@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 class QueueTicketTest {
     private static final int REQUESTS = 30;
     private static final int[] BODY_BYTES = {
-        0, 100, RequestBodies.BRIEF_MAX, RequestBodies.BRIEF_MAX + 1, 60_000, 1 << 20
+        0, 100, RequestBodies.TINY_BODY_BYTES_MAX, RequestBodies.TINY_BODY_BYTES_MAX + 1, 60_000, 1 << 20
     };
 
     @Test
-    void eachRequestEndsOnceAndNothingStaysCounted() {
+    void everyRequestCompletesOnceWithoutLeakingCapacity() {
         for (int seed = 0; seed < Seeds.count(200, 5000); seed++) {
             new Simulation(seed).run();
         }
@@ -34,9 +34,9 @@ class QueueTicketTest {
         private final int seed;
         private final Random random;
         private final PushQueue queue;
-        private final BodyMemoryBudget memory = new BodyMemoryBudget(1L << 30, RequestBodies.Pace.DEFAULT);
+        private final BodyMemoryBudget memory = new BodyMemoryBudget(1L << 30, RequestBodies.MinDataRate.DEFAULT);
         private final List<Runnable> steps = new ArrayList<>();
-        private final List<QueueTicket> ended = new ArrayList<>();
+        private final List<QueueTicket> completed = new ArrayList<>();
 
         Simulation(int seed) {
             this.seed = seed;
@@ -48,14 +48,14 @@ class QueueTicketTest {
             List<QueueTicket> tickets = Stream.generate(() -> queue.newTicket(memory.newReservation(), steps::add))
                     .limit(REQUESTS)
                     .toList();
-            tickets.forEach(ticket -> later(ticket, () -> arrive(ticket)));
+            tickets.forEach(ticket -> schedule(ticket, () -> enqueue(ticket)));
 
             while (!steps.isEmpty()) {
                 steps.remove(random.nextInt(steps.size())).run();
                 assertCountersMatch(tickets);
             }
 
-            assertThat(ended).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(tickets);
+            assertThat(completed).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(tickets);
             assertThat(queue.isIdle()).as("seed %d", seed).isTrue();
             assertThat(memory.usedBytes()).as("seed %d", seed).isZero();
         }
@@ -66,46 +66,46 @@ class QueueTicketTest {
                     .count();
             long usedBytes = tickets.stream()
                     .filter(ticket -> ticket.state() == QueueTicket.State.RUNNING)
-                    .mapToLong(QueueTicket::bytes)
+                    .mapToLong(QueueTicket::estimatedBytes)
                     .sum();
-            assertThat(queue.waiting()).as("seed %d", seed).isEqualTo(waiting);
+            assertThat(queue.waitingCount()).as("seed %d", seed).isEqualTo(waiting);
             assertThat(queue.usedBytes()).as("seed %d", seed).isEqualTo(usedBytes);
         }
 
-        private void arrive(QueueTicket ticket) {
+        private void enqueue(QueueTicket ticket) {
             CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
-            ticket.enqueue(isAdmitted, () -> makeRoom(ticket), () -> handle(ticket));
-            later(ticket, () -> isAdmitted.complete(!oneIn(8)));
+            ticket.enqueue(isAdmitted, () -> reserveBodyMemory(ticket), () -> handle(ticket));
+            schedule(ticket, () -> isAdmitted.complete(!oneIn(8)));
         }
 
-        private CompletableFuture<Boolean> makeRoom(QueueTicket ticket) {
+        private CompletableFuture<Boolean> reserveBodyMemory(QueueTicket ticket) {
             CompletableFuture<Integer> announced = new CompletableFuture<>();
             if (oneIn(2)) {
-                ticket.offerUntil(announced);
+                ticket.markEvictableUntil(announced);
             }
-            later(ticket, () -> announced.complete(anyBodyBytes()));
+            schedule(ticket, () -> announced.complete(randomBodySize()));
             return announced.thenCompose(length -> {
-                ticket.announce(length, oneIn(4));
-                ticket.buffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
-                return ticket.body().growTo(length, length).thenApply(granted -> !oneIn(8));
+                ticket.declareBody(length, oneIn(4));
+                ticket.reserveBuffer(Math.min(length, ServerLimits.STREAM_WINDOW_BYTES));
+                return ticket.bodyReservation().growTo(length, length).thenApply(granted -> !oneIn(8));
             });
         }
 
         private void handle(QueueTicket ticket) {
             try {
-                ticket.requireTurn();
+                ticket.throwIfRejected();
             } catch (RequestException full) {
-                end(ticket);
+                complete(ticket);
                 return;
             }
             if (oneIn(2)) {
-                ticket.yieldTurn();
+                ticket.yieldPermit();
             }
-            later(ticket, () -> Futures.whenDone(ticket.resume(anyBodyBytes()), (turn, failure) -> end(ticket)));
+            schedule(ticket, () -> Futures.whenDone(ticket.resume(randomBodySize()), (permit, failure) -> complete(ticket)));
         }
 
-        private void end(QueueTicket ticket) {
-            ended.add(ticket);
+        private void complete(QueueTicket ticket) {
+            completed.add(ticket);
             steps.add(ticket::close);
         }
 
@@ -113,14 +113,14 @@ class QueueTicketTest {
          * Schedules a step, and sometimes also a racing close of the ticket, because a client may disconnect at any
          * time.
          */
-        private void later(QueueTicket ticket, Runnable step) {
+        private void schedule(QueueTicket ticket, Runnable step) {
             steps.add(step);
             if (oneIn(10)) {
                 steps.add(ticket::close);
             }
         }
 
-        private int anyBodyBytes() {
+        private int randomBodySize() {
             return BODY_BYTES[random.nextInt(BODY_BYTES.length)];
         }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import dev.quorumgate.gateway.push.PushMonitor;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.SharedServer;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class RequestLogsTest extends SharedServer {
     @Test
     void logsEachRequestWithoutSecrets() throws IOException {
-        try (Logs logs = Logs.open(Level.INFO, AccessLog.class)) {
+        try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class)) {
             server.put(
                     "/metrics/job/accessed?token=secret",
                     "secret 1\n",
@@ -27,8 +27,8 @@ class RequestLogsTest extends SharedServer {
                     "Cookie: secret",
                     "User-Agent: curl/8");
 
-            assertThat(awaitAccess(logs, "path", "/metrics/job/accessed")).satisfies(event -> {
-                Map<String, String> pairs = pairs(event);
+            assertThat(awaitAccessLogEvent(logs, "path", "/metrics/job/accessed")).satisfies(event -> {
+                Map<String, String> pairs = keyValuePairs(event);
                 assertThat(event.getFormattedMessage()).isEqualTo("request");
                 assertThat(pairs)
                         .containsEntry("method", "PUT")
@@ -43,14 +43,14 @@ class RequestLogsTest extends SharedServer {
     }
 
     @Test
-    void logsRequestsWithoutARoute() throws IOException {
-        try (Logs logs = Logs.open(Level.INFO, AccessLog.class);
+    void logsUnparsableRequestWithBoundedPath() throws IOException {
+        try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class);
                 RawConnection connection = server.connect()) {
             connection
                     .send("GET /" + "a".repeat(5000) + "% HTTP/1.1\r\nHost: x\r\n\r\n")
                     .receive();
 
-            assertThat(pairs(awaitAccess(logs, "method", "-")))
+            assertThat(keyValuePairs(awaitAccessLogEvent(logs, "method", "-")))
                     .containsEntry("status", "400")
                     .hasEntrySatisfying("path", path -> assertThat(path).hasSizeLessThan(300));
         }
@@ -58,34 +58,34 @@ class RequestLogsTest extends SharedServer {
 
     @Test
     void logsAMalformedPushAtDebug() throws IOException {
-        try (Logs logs = Logs.open(Level.DEBUG, PushMonitor.class)) {
+        try (LogCapture logs = LogCapture.open(Level.DEBUG, PushMonitor.class)) {
             server.put("/metrics/job/a", "m x\n");
             server.put("/metrics/job/a/b", "m 1\n");
 
             assertThat(logs.events()).hasSize(2).allSatisfy(event -> {
                 assertThat(event.getLevel()).isEqualTo(Level.DEBUG);
-                assertThat(pairs(event)).containsEntry("method", "PUT").containsKeys("source", "path");
+                assertThat(keyValuePairs(event)).containsEntry("method", "PUT").containsKeys("source", "path");
             });
-            assertThat(pairs(logs.events().get(0)).get("err")).startsWith("text format parsing error in line 1: ");
-            assertThat(pairs(logs.events().get(1)).get("err")).startsWith("odd number of components");
+            assertThat(keyValuePairs(logs.events().get(0)).get("err")).startsWith("text format parsing error in line 1: ");
+            assertThat(keyValuePairs(logs.events().get(1)).get("err")).startsWith("odd number of components");
         }
     }
 
     /** The log message matches the Pushgateway's, because operators search their logs for it. */
     @Test
-    void logsAConflictAsAnError() throws IOException {
-        try (Logs logs = Logs.open()) {
+    void logsInconsistentPushAsError() throws IOException {
+        try (LogCapture logs = LogCapture.open()) {
             server.post("/metrics/job/logged", "twice 1\ntwice 2\n");
 
             assertThat(logs.events()).singleElement().satisfies(event -> {
                 assertThat(event.getLevel()).isEqualTo(Level.ERROR);
                 assertThat(event.getFormattedMessage())
                         .isEqualTo("pushed metrics are invalid or inconsistent with existing metrics");
-                assertThat(pairs(event))
+                assertThat(keyValuePairs(event))
                         .containsEntry("method", "POST")
                         .containsEntry("path", "/metrics/job/logged")
                         .containsKey("source");
-                assertThat(pairs(event).get("err")).contains("twice");
+                assertThat(keyValuePairs(event).get("err")).contains("twice");
             });
         }
     }
@@ -94,16 +94,16 @@ class RequestLogsTest extends SharedServer {
      * Waits for an access log event with the given key and value. Requests are logged after their response, so the
      * captured events may include requests of earlier tests.
      */
-    private static ILoggingEvent awaitAccess(Logs logs, String key, String value) {
+    private static ILoggingEvent awaitAccessLogEvent(LogCapture logs, String key, String value) {
         return await().until(
                         () -> logs.events().stream()
-                                .filter(event -> value.equals(pairs(event).get(key)))
+                                .filter(event -> value.equals(keyValuePairs(event).get(key)))
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
     }
 
-    private static Map<String, String> pairs(ILoggingEvent event) {
+    private static Map<String, String> keyValuePairs(ILoggingEvent event) {
         return event.getKeyValuePairs().stream()
                 .collect(Collectors.toMap(pair -> pair.key, pair -> String.valueOf(pair.value)));
     }

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
 import java.util.concurrent.FutureTask;
@@ -20,16 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResponseThreadsTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(ints = {200, 507})
-    void anHttpThreadSendsTheResponseToAPush(int status) throws Exception {
+    void sendsPushResponseOnHttpThread(int status) throws Exception {
         server.log.holdCommands();
         if (status == 507) {
             server.log.failAppends(new StoreFullException("the disk is full"));
         }
         String path = "/metrics/job/status" + status;
-        try (Logs logs = Logs.open(Level.INFO, AccessLog.class)) {
+        try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class)) {
             FutureTask<Reply> push = new FutureTask<>(() -> server.put(path, "m 1\n"));
             new Thread(push).start();
-            await().until(() -> server.log.heldCount() == 1);
+            await().until(() -> server.log.pendingCount() == 1);
 
             server.log.release();
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import dev.quorumgate.http.Curl;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestCertificates;
@@ -46,8 +46,8 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rsa", "pkcs1", "ec", "sec1", "ed"})
-    void servesWithEachKindOfKey(String kind) throws Exception {
-        try (TestServer server = start(TestCertificates.server(kind))) {
+    void supportsEachPrivateKeyType(String kind) throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig(kind))) {
             Curl.Result result = Curl.get(server, "/-/healthy");
 
             assertThat(result.output()).isEqualTo("OK 200 2");
@@ -56,8 +56,8 @@ class TlsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("protocols")
-    void choosesTheVersionOfHttp(String name, String config, List<String> curl, String status) throws Exception {
-        try (TestServer server = start(TestCertificates.server("ec") + config)) {
+    void negotiatesHttpVersion(String name, String config, List<String> curl, String status) throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config)) {
             assertThat(Curl.get(server, "/-/healthy", curl.toArray(String[]::new))
                             .output())
                     .isEqualTo(status);
@@ -77,17 +77,17 @@ class TlsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("handshakes")
-    void takesOnlyTheVersionsAndSuitesThatAreConfigured(String name, String config, String client, boolean works)
+    void acceptsOnlyConfiguredVersionsAndCipherSuites(String name, String config, String client, boolean works)
             throws Exception {
-        try (TestServer server = start(TestCertificates.server("ec") + config)) {
-            assertThat(Curl.handshake(server, client)).isEqualTo(works);
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config)) {
+            assertThat(Curl.canHandshake(server, client)).isEqualTo(works);
         }
     }
 
     static Stream<Arguments> handshakes() {
         String only12 = "  max_version: TLS12\n";
         String only13 = "  min_version: TLS13\n";
-        String one = "  cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]\n";
+        String singleSuite = "  cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]\n";
         return Stream.of(
                 arguments("1.2 by default", "", "-tls1_2", true),
                 arguments("1.3 by default", "", "-tls1_3", true),
@@ -95,18 +95,18 @@ class TlsTest {
                 arguments("1.2 where it is the newest", only12, "-tls1_2", true),
                 arguments("1.3 where it is too new", only12, "-tls1_3", false),
                 arguments("1.2 where it is too old", only13, "-tls1_2", false),
-                arguments("a suite that is listed", one, "-tls1_2 -cipher ECDHE-ECDSA-AES256-GCM-SHA384", true),
-                arguments("a suite that is not", one, "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256", false),
-                arguments("1.3 whatever suites are listed", one, "-tls1_3", true));
+                arguments("a suite that is listed", singleSuite, "-tls1_2 -cipher ECDHE-ECDSA-AES256-GCM-SHA384", true),
+                arguments("a suite that is not", singleSuite, "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256", false),
+                arguments("1.3 whatever suites are listed", singleSuite, "-tls1_3", true));
     }
 
     @ParameterizedTest
     @CsvSource({"true, ECDHE-ECDSA-AES256-GCM-SHA384", "false, ECDHE-ECDSA-AES128-GCM-SHA256"})
-    void choosesTheSuiteByTheOrderOfTheServerOrTheClient(boolean servers, String chosen) throws Exception {
+    void choosesCipherSuiteByServerOrClientPreference(boolean prefersServerOrder, String chosen) throws Exception {
         String suites = "  cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,"
                 + " TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256]\n";
-        String config = suites + "  prefer_server_cipher_suites: " + servers + "\n";
-        try (TestServer server = start(TestCertificates.server("ec") + config)) {
+        String config = suites + "  prefer_server_cipher_suites: " + prefersServerOrder + "\n";
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config)) {
             assertThat(Curl.handshakeOutput(
                             server, "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384"))
                     .contains("Cipher is " + chosen);
@@ -116,16 +116,16 @@ class TlsTest {
     @ParameterizedTest
     @CsvSource({"P-256, false", "P-384, true"})
     @EnabledForJreRange(min = JRE.JAVA_20)
-    void takesOnlyTheCurvesThatAreConfigured(String curve, boolean works) throws Exception {
-        try (TestServer server = start(TestCertificates.server("rsa") + "  curve_preferences: [CurveP384]\n")) {
-            assertThat(Curl.handshake(server, "-curves " + curve)).isEqualTo(works);
+    void acceptsOnlyConfiguredCurves(String curve, boolean works) throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("rsa") + "  curve_preferences: [CurveP384]\n")) {
+            assertThat(Curl.canHandshake(server, "-curves " + curve)).isEqualTo(works);
         }
     }
 
     @ParameterizedTest(name = "{0}: {1}")
-    @MethodSource("clients")
-    void takesClientsByTheirCertificates(String config, String client, boolean works) throws Exception {
-        try (TestServer server = start(TestCertificates.server("ec") + "  " + config + "\n")) {
+    @MethodSource("clientAuthCases")
+    void enforcesClientCertificatePolicy(String config, String client, boolean works) throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + "  " + config + "\n")) {
             String[] options = client.isEmpty()
                     ? new String[0]
                     : new String[] {
@@ -139,22 +139,22 @@ class TlsTest {
         }
     }
 
-    static Stream<Arguments> clients() {
+    static Stream<Arguments> clientAuthCases() {
         String ca = "\n  client_ca_file: " + TestCertificates.certificate("ca");
         String verified = "client_auth_type: RequireAndVerifyClientCert" + ca;
         String names = "\n  client_allowed_sans: ";
         return Stream.of(
-                        of("client_auth_type: NoClientCert", true, true, true, true),
-                        of("client_auth_type: RequestClientCert", true, true, true, true),
-                        of("client_auth_type: RequireAnyClientCert", false, true, true, true),
-                        of("client_auth_type: RequireClientCert", false, true, true, true),
-                        of("client_auth_type: VerifyClientCertIfGiven" + ca, true, true, false, false),
-                        of(verified, false, true, false, false),
-                        of(verified + names + "[other, 'ops@example.org']", false, true, false, false),
-                        of(verified + names + "['::1']", false, true, false, false),
-                        of(verified + names + "['spiffe://example/batch']", false, true, false, false),
-                        of(verified + names + "[batch.example.org]", false, false, false, false),
-                        of(
+                        casesForPolicy("client_auth_type: NoClientCert", true, true, true, true),
+                        casesForPolicy("client_auth_type: RequestClientCert", true, true, true, true),
+                        casesForPolicy("client_auth_type: RequireAnyClientCert", false, true, true, true),
+                        casesForPolicy("client_auth_type: RequireClientCert", false, true, true, true),
+                        casesForPolicy("client_auth_type: VerifyClientCertIfGiven" + ca, true, true, false, false),
+                        casesForPolicy(verified, false, true, false, false),
+                        casesForPolicy(verified + names + "[other, 'ops@example.org']", false, true, false, false),
+                        casesForPolicy(verified + names + "['::1']", false, true, false, false),
+                        casesForPolicy(verified + names + "['spiffe://example/batch']", false, true, false, false),
+                        casesForPolicy(verified + names + "[batch.example.org]", false, false, false, false),
+                        casesForPolicy(
                                 "client_auth_type: VerifyClientCertIfGiven" + ca + names + "[other]",
                                 true,
                                 false,
@@ -163,22 +163,22 @@ class TlsTest {
                 .flatMap(each -> each);
     }
 
-    private static Stream<Arguments> of(String config, boolean none, boolean good, boolean expired, boolean strange) {
+    private static Stream<Arguments> casesForPolicy(String config, boolean acceptsNoCert, boolean acceptsValid, boolean acceptsExpired, boolean acceptsUntrusted) {
         return Stream.of(
-                arguments(config, "", none),
-                arguments(config, "good", good),
-                arguments(config, "expired", expired),
-                arguments(config, "strange", strange));
+                arguments(config, "", acceptsNoCert),
+                arguments(config, "good", acceptsValid),
+                arguments(config, "expired", acceptsExpired),
+                arguments(config, "strange", acceptsUntrusted));
     }
 
     @Test
-    void reloadsCertificatesAndKeepsTheOldOneIfTheNewOneIsInvalid() throws Exception {
+    void reloadsCertificateOnlyIfValid() throws Exception {
         Path certificate = Files.copy(TestCertificates.certificate("rsa"), directory.resolve("tls.crt"));
         Path key = Files.copy(TestCertificates.key("rsa"), directory.resolve("tls.key"));
         String config = "tls_server_config: {cert_file: tls.crt, key_file: tls.key}\n";
         try (TestServer server = start(config);
-                Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
-            assertThat(Curl.certificate(server)).contains("CN=rsa");
+                LogCapture logs = LogCapture.open(Level.WARN, WebConfigFile.class)) {
+            assertThat(Curl.describeCertificate(server)).contains("CN=rsa");
 
             Files.writeString(certificate, "-----BEGIN CERTIFICATE-----\nMIIB");
             await().until(() -> !logs.events().isEmpty());
@@ -194,54 +194,54 @@ class TlsTest {
 
             Files.copy(TestCertificates.certificate("ec"), certificate, StandardCopyOption.REPLACE_EXISTING);
             Files.copy(TestCertificates.key("ec"), key, StandardCopyOption.REPLACE_EXISTING);
-            await().untilAsserted(() -> assertThat(Curl.certificate(server)).contains("CN=ec"));
+            await().untilAsserted(() -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
             assertThat(Curl.get(server, "/-/healthy").output()).isEqualTo("OK 200 2");
         }
     }
 
     @Test
-    void usesConfiguredFilesOnceTheyExist() throws Exception {
-        try (TestServer server = start(TestCertificates.server("rsa"));
-                Logs logs = Logs.open(Level.WARN, WebConfigFile.class)) {
+    void loadsMissingCertificateFilesOnceTheyExist() throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("rsa"));
+                LogCapture logs = LogCapture.open(Level.WARN, WebConfigFile.class)) {
             Files.writeString(
                     directory.resolve("web.yml"), "tls_server_config: {cert_file: new.crt, key_file: new.key}\n");
             await().until(() -> !logs.events().isEmpty());
-            assertThat(Curl.certificate(server)).contains("CN=rsa");
+            assertThat(Curl.describeCertificate(server)).contains("CN=rsa");
 
             Files.copy(TestCertificates.certificate("ec"), directory.resolve("new.crt"));
             Files.copy(TestCertificates.key("ec"), directory.resolve("new.key"));
 
-            await().untilAsserted(() -> assertThat(Curl.certificate(server)).contains("CN=ec"));
+            await().untilAsserted(() -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
         }
     }
 
     @Test
-    void explainsThatTheServerNeedsTls() throws Exception {
-        try (TestServer server = start(TestCertificates.server("ec"));
+    void rejectsPlainHttpRequestWithExplanation() throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec"));
                 RawConnection connection = server.connect()) {
-            connection.send(RawConnection.head("PUT", "/metrics/job/a", "Content-Length: 4") + "m 1\n");
+            connection.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 4") + "m 1\n");
 
             Reply reply = connection.receive();
 
             assertThat(reply.status()).isEqualTo(400);
             assertThat(reply.text()).isEqualTo("Client sent an HTTP request to an HTTPS server.\n");
-            assertThat(connection.isEnded()).isTrue();
+            assertThat(connection.isClosedByServer()).isTrue();
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--http2", "--http1.1"})
-    void finishesWhatIsUnderWayWhenItStops(String version) throws Exception {
+    void finishesInFlightPushDuringShutdown(String version) throws Exception {
         // On two cores, the common pool may have only one thread.
-        Executor eachOnItsThread = task -> new Thread(task).start();
-        TestServer stopping = start(TestCertificates.server("ec"));
+        Executor threadPerTask = task -> new Thread(task).start();
+        TestServer stopping = start(TestCertificates.serverTlsConfig("ec"));
         int port = stopping.port();
-        stopping.log.hold();
+        stopping.log.holdCommandsAndReads();
         CompletableFuture<Curl.Result> push = CompletableFuture.supplyAsync(
-                () -> Curl.ask(stopping, "/metrics/job/a", version, "--data-binary", "m 1\n"), eachOnItsThread);
-        await().until(() -> stopping.log.heldCount() == 1);
+                () -> Curl.request(stopping, "/metrics/job/a", version, "--data-binary", "m 1\n"), threadPerTask);
+        await().until(() -> stopping.log.pendingCount() == 1);
 
-        CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::stop, eachOnItsThread);
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(stopping::stop, threadPerTask);
         await().untilAsserted(
                         () -> assertThatThrownBy(() -> RawConnection.open(port)).isInstanceOf(IOException.class));
         // Longer than the idle timeout during shutdown.
@@ -255,23 +255,23 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--http1.1", "--http2"})
-    void knowsItsOwnAddressAsUsersReachIt(String version) throws Exception {
-        try (TestServer server = start(TestCertificates.server("ec"))) {
+    void usesRequestedHttpsAddressInWebUiAndOriginCheck(String version) throws Exception {
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec"))) {
             String address = "localhost:" + server.port();
 
             assertThat(Curl.get(server, "/", version).output())
                     .contains("https://" + address + "/metrics/job/some_job", "- targets: [\"" + address + "\"]");
-            assertThat(Curl.ask(server, "/api/v2/push", version, "-d", "{}", "-H", "Origin: https://" + address)
+            assertThat(Curl.request(server, "/api/v2/push", version, "-d", "{}", "-H", "Origin: https://" + address)
                             .output())
                     .contains(" 415 ");
-            assertThat(Curl.ask(server, "/api/v2/push", version, "-d", "{}", "-H", "Origin: https://evil")
+            assertThat(Curl.request(server, "/api/v2/push", version, "-d", "{}", "-H", "Origin: https://evil")
                             .output())
                     .contains(" 403 ");
         }
     }
 
     private TestServer start(String config) throws IOException {
-        return TestServer.with()
+        return TestServer.builder()
                 .webConfig(Files.writeString(directory.resolve("web.yml"), config))
                 .start();
     }

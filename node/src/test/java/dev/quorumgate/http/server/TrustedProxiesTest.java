@@ -33,35 +33,35 @@ class TrustedProxiesTest {
             a:b                              | 127.0.0.1
             ,                                | 127.0.0.1
             """)
-    void takesTheLastAddressThatIsNoProxy(String header, String client) {
+    void usesLastForwardedAddressThatIsNotTrustedProxy(String header, String client) {
         TrustedProxies proxies = new TrustedProxies(
                 List.of(LOOPBACK, new AddressRange(address("10.1.0.0"), 16), new AddressRange(address("fd00::"), 8)));
 
-        assertThat(proxies.client(address("127.0.0.1"), List.of(header))).isEqualTo(address(client));
+        assertThat(proxies.resolveClientAddress(address("127.0.0.1"), List.of(header))).isEqualTo(address(client));
     }
 
     @Test
-    void recordsTheClientOfATrustedProxy() throws IOException {
+    void recordsClientAddressForwardedByTrustedProxy() throws IOException {
         assertThat(sourceOfARefusedPush(LOOPBACK)).isEqualTo("203.0.113.7:0");
     }
 
     @Test
-    void ignoresTheHeaderOfOtherPeers() throws IOException {
+    void ignoresForwardedForHeaderFromUntrustedPeer() throws IOException {
         assertThat(sourceOfARefusedPush()).startsWith("127.0.0.1:");
         assertThat(sourceOfARefusedPush(new AddressRange(address("10.1.0.0"), 16)))
                 .startsWith("127.0.0.1:");
     }
 
     private static String sourceOfARefusedPush(AddressRange... trusted) throws IOException {
-        try (TestServer server = TestServer.with().trustedProxies(trusted).start()) {
+        try (TestServer server = TestServer.builder().trustedProxies(trusted).start()) {
             server.put("/metrics/job/a", "m 1 1234\n", "X-Forwarded-For: 6.6.6.6", "X-Forwarded-For: 203.0.113.7");
-            return Objects.requireNonNull(server.log.latest().byKey().get(GroupingKey.ofJob("a")))
+            return Objects.requireNonNull(server.log.latestView().byKey().get(GroupingKey.ofJob("a")))
                     .failure()
                     .source();
         }
     }
 
     private static InetAddress address(String text) {
-        return AddressRange.literal(text).orElseThrow();
+        return AddressRange.parseIpLiteral(text).orElseThrow();
     }
 }

@@ -40,113 +40,113 @@ class WebConfigFileTest {
         Path file = Files.writeString(directory.resolve("web.yml"), USERS);
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
             WebConfigFile.State valid = config.state();
-            config.follow();
+            config.startWatching();
 
             if (text.equals(MISSING)) {
                 Files.delete(file);
             } else {
                 Files.writeString(file, text);
             }
-            await().until(() -> config.problem().orElse("").contains("web.yml"));
+            await().until(() -> config.reloadError().orElse("").contains("web.yml"));
             assertThat(config.state()).isEqualTo(valid);
 
             Files.writeString(file, USERS);
-            await().until(() -> config.problem().isEmpty());
+            await().until(() -> config.reloadError().isEmpty());
         }
     }
 
     @Test
-    void anExpiredCertificateDoesNotReplaceAValidOne(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("ec"));
+    void expiredCertificateDoesNotReplaceValidCertificate(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("ec"));
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
-            config.follow();
+            config.startWatching();
 
             Files.writeString(
                     file,
-                    TestCertificates.server("expired")
+                    TestCertificates.serverTlsConfig("expired")
                             + "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: "
                             + TestCertificates.certificate("another") + "\n" + USERS);
 
             await().until(() -> config.state().config().passwords().containsKey("alice"));
-            assertThat(subject(config)).isEqualTo("CN=ec");
-            assertThat(config.problem().orElseThrow()).contains("expired.pem", "CN=expired expired on");
+            assertThat(certificateSubject(config)).isEqualTo("CN=ec");
+            assertThat(config.reloadError().orElseThrow()).contains("expired.pem", "CN=expired expired on");
             assertThat(config.state().config().verifiesClients()).isTrue();
             assertThat(config.state().tls().orElseThrow().clientCaCerts())
                     .extracting(ca -> ca.getSubjectX500Principal().getName())
                     .containsExactly("CN=another");
 
-            Files.writeString(file, TestCertificates.server("rsa") + USERS);
+            Files.writeString(file, TestCertificates.serverTlsConfig("rsa") + USERS);
 
-            await().until(() -> subject(config).equals("CN=rsa"));
-            assertThat(config.problem()).isEmpty();
+            await().until(() -> certificateSubject(config).equals("CN=rsa"));
+            assertThat(config.reloadError()).isEmpty();
         }
     }
 
     @Test
-    void aNodeWithOnlyAnExpiredCertificateStartsAndReloads(@TempDir Path directory) throws IOException {
-        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.server("expired"));
+    void opensAndReloadsWithOnlyExpiredCertificate(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("expired"));
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
-            config.follow();
+            config.startWatching();
 
-            Files.writeString(file, TestCertificates.server("expired") + "  min_version: TLS13\n");
+            Files.writeString(file, TestCertificates.serverTlsConfig("expired") + "  min_version: TLS13\n");
 
             await().untilAsserted(() -> assertThat(
                             config.state().config().tls().orElseThrow().protocols())
                     .containsExactly("TLSv1.3"));
-            assertThat(config.problem()).isEmpty();
+            assertThat(config.reloadError()).isEmpty();
         }
     }
 
     @Tag("slow")
     @Test
     void rejectsAnExpiredIntermediateButNotAnExpiredCrossCertificate(@TempDir Path directory) throws Exception {
-        DatedCertificate root = DatedCertificate.root("root");
+        DatedCertificate root = DatedCertificate.createRoot("root");
         DatedCertificate intermediate = root.issue("intermediate", 3);
-        root.write(directory, intermediate.issue("old", 300), intermediate);
-        try (WebConfigFile config = follow(directory)) {
-            assertThat(config.state().tls().orElseThrow().path().expiry()).isEqualTo(intermediate.expiry());
+        root.writePemFiles(directory, intermediate.issue("old", 300), intermediate);
+        try (WebConfigFile config = openAndWatch(directory)) {
+            assertThat(config.state().tls().orElseThrow().certificateChain().expiry()).isEqualTo(intermediate.expiry());
 
-            root.write(directory, intermediate.issue("new", 300), root.reissue(intermediate, -1));
-            await().until(() -> config.problem().toString().contains("CN=intermediate expired on"));
-            assertThat(subject(config)).isEqualTo("CN=old");
+            root.writePemFiles(directory, intermediate.issue("new", 300), root.reissue(intermediate, -1));
+            await().until(() -> config.reloadError().toString().contains("CN=intermediate expired on"));
+            assertThat(certificateSubject(config)).isEqualTo("CN=old");
 
-            root.write(
+            root.writePemFiles(
                     directory,
                     intermediate.issue("new", 300),
                     intermediate,
-                    DatedCertificate.root("retired").reissue(root, -1));
-            await().until(() -> subject(config).equals("CN=new"));
+                    DatedCertificate.createRoot("retired").reissue(root, -1));
+            await().until(() -> certificateSubject(config).equals("CN=new"));
 
-            root.write(directory, intermediate.issue("expired", -1), intermediate);
-            await().until(() -> config.problem().toString().contains("CN=expired expired on"));
-            assertThat(subject(config)).isEqualTo("CN=new");
+            root.writePemFiles(directory, intermediate.issue("expired", -1), intermediate);
+            await().until(() -> config.reloadError().toString().contains("CN=expired expired on"));
+            assertThat(certificateSubject(config)).isEqualTo("CN=new");
         }
     }
 
     @Tag("slow")
     @Test
-    void servesAnEarlyCertificateOnlyOnceItIsValid(@TempDir Path directory) throws Exception {
-        DatedCertificate root = DatedCertificate.root("root");
-        root.write(directory, root.issue("old", 30));
-        try (WebConfigFile config = follow(directory)) {
-            DatedCertificate early = root.issueFrom("early", Instant.now().plusSeconds(3));
+    void defersNotYetValidCertificateUntilItIsValid(@TempDir Path directory) throws Exception {
+        DatedCertificate root = DatedCertificate.createRoot("root");
+        root.writePemFiles(directory, root.issue("old", 30));
+        try (WebConfigFile config = openAndWatch(directory)) {
+            DatedCertificate early = root.issueValidFrom("early", Instant.now().plusSeconds(3));
 
-            root.write(directory, early);
+            root.writePemFiles(directory, early);
 
-            await().until(() -> subject(config).equals("CN=early"));
+            await().until(() -> certificateSubject(config).equals("CN=early"));
             assertThat(early.certificate().getNotBefore()).isInThePast();
-            assertThat(config.problem()).isEmpty();
+            assertThat(config.reloadError()).isEmpty();
         }
     }
 
-    private static WebConfigFile follow(Path directory) throws IOException {
+    private static WebConfigFile openAndWatch(Path directory) throws IOException {
         WebConfigFile config = WebConfigFile.open(Optional.of(Files.writeString(
                 directory.resolve("web.yml"), "tls_server_config: {cert_file: tls.crt, key_file: tls.key}")));
-        config.follow();
+        config.startWatching();
         return config;
     }
 
-    private static String subject(WebConfigFile config) {
+    private static String certificateSubject(WebConfigFile config) {
         return config.state()
                 .tls()
                 .orElseThrow()

@@ -25,7 +25,7 @@ class WebConfigFuzzTest {
                 && config.tls().get().protocols().isEmpty()) {
             throw new IllegalStateException("TLS without a version");
         }
-        for (String problem : problems.all()) {
+        for (String problem : problems.errors()) {
             if (!problem.startsWith(FILE + ":") || problem.contains("\n") || problem.length() > 1000) {
                 throw new IllegalStateException("no single line with a place: " + problem);
             }
@@ -36,12 +36,12 @@ class WebConfigFuzzTest {
     void readsAnyPem(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         try {
-            Pem.certificates(text);
+            Pem.parseCertificates(text);
         } catch (InvalidPemException e) {
             requireOneLine(e);
         }
         try {
-            Pem.privateKey(text);
+            Pem.parsePrivateKey(text);
         } catch (InvalidPemException e) {
             requireOneLine(e);
         }

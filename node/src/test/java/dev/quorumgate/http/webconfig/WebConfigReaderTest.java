@@ -27,12 +27,12 @@ class WebConfigReaderTest {
     private static final String TLS = "tls_server_config:\n  cert_file: a\n  key_file: b\n";
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("errors")
-    void reportsTheMistakeAndItsPosition(String name, String text, String problem) {
-        assertThat(problems(text)).singleElement().asString().startsWith("/etc/web.yml:" + problem);
+    @MethodSource("invalidConfigs")
+    void reportsErrorWithLineAndColumn(String name, String text, String problem) {
+        assertThat(findErrors(text)).singleElement().asString().startsWith("/etc/web.yml:" + problem);
     }
 
-    static Stream<Arguments> errors() {
+    static Stream<Arguments> invalidConfigs() {
         return Stream.of(
                 arguments("no mapping", "hello", "1:1: expected a mapping"),
                 arguments(
@@ -118,8 +118,8 @@ class WebConfigReaderTest {
     }
 
     @Test
-    void reportsAllMistakesInTheOrderOfTheFile() {
-        assertThat(problems("unknown: 1\nbasic_auth_users: {a: b}\nhttp_server_config: {http2: 2, htp: 1}\n"))
+    void reportsAllErrorsInFileOrder() {
+        assertThat(findErrors("unknown: 1\nbasic_auth_users: {a: b}\nhttp_server_config: {http2: 2, htp: 1}\n"))
                 .extracting(problem -> problem.substring(0, "/etc/web.yml:1:1".length()))
                 .containsExactly("/etc/web.yml:1:1", "/etc/web.yml:2:2", "/etc/web.yml:3:2", "/etc/web.yml:3:3");
     }
@@ -127,7 +127,7 @@ class WebConfigReaderTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "# nothing\n", "---\n", "tls_server_config:\n", "tls_server_config: {}", "rate_limit: {}"})
-    void anEmptyFileEnablesNeitherTlsNorPasswords(String text) {
+    void emptyFileEnablesNeitherTlsNorBasicAuth(String text) {
         assertThat(read(text)).isEqualTo(WebConfig.NONE);
     }
 
@@ -157,7 +157,7 @@ class WebConfigReaderTest {
         assertThat(tls.clientAllowedNames()).containsExactly("x", "y");
         assertThat(tls.protocols()).containsExactly("TLSv1.2");
         assertThat(tls.cipherSuites()).containsExactly("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256");
-        assertThat(tls.serverOrder()).isFalse();
+        assertThat(tls.preferServerOrder()).isFalse();
         assertThat(config.http2()).isFalse();
         assertThat(config.headers()).isEqualTo(Map.of("X-Frame-Options", "sameorigin"));
         assertThat(config.passwords()).containsOnlyKeys("alice", "42");
@@ -186,7 +186,7 @@ class WebConfigReaderTest {
     }
 
     @Test
-    void prefersTheFileToTheInlineTextAndWarnsAboutOldVersions() {
+    void prefersCertFileToInlineCertAndWarnsAboutOldTlsVersions() {
         WebConfig config = read(TLS + "  cert: inline\n  min_version: TLS10\n");
 
         assertThat(config.tls().orElseThrow().certificate().file()).contains(Path.of("/etc/a"));
@@ -207,7 +207,7 @@ class WebConfigReaderTest {
         assertThatThrownBy(() -> WebConfigFile.open(Optional.of(file)))
                 .isInstanceOfSatisfying(
                         InvalidWebConfigException.class,
-                        e -> assertThat(e.problems())
+                        e -> assertThat(e.errors())
                                 .containsExactly(
                                         file + ":2:14: file '" + directory.resolve("a") + "' does not exist",
                                         file + ":3:13: file '" + directory.resolve("b")
@@ -227,13 +227,13 @@ class WebConfigReaderTest {
     private static WebConfig read(String text) {
         ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfig config = WebConfigReader.read(text, FILE, problems);
-        assertThat(problems.all()).isEmpty();
+        assertThat(problems.errors()).isEmpty();
         return config;
     }
 
-    private static List<String> problems(String text) {
+    private static List<String> findErrors(String text) {
         ValidationErrors<SourcePosition> problems = new ValidationErrors<>();
         WebConfigReader.read(text, FILE, problems);
-        return problems.all();
+        return problems.errors();
     }
 }

@@ -68,7 +68,7 @@ class DecimalsTest {
         "Infinity, +Inf",
         "-Infinity, -Inf",
     })
-    void writesNumbersAsTheOriginalDoes(double value, String expected) {
+    void formatsNumbersLikePushgateway(double value, String expected) {
         assertThat(Decimals.format(value)).isEqualTo(expected);
         assertThat(expected.length()).isLessThanOrEqualTo(Decimals.LENGTH_MAX);
     }
@@ -85,7 +85,7 @@ class DecimalsTest {
     }
 
     @Test
-    void findsTheShortestTextAroundPowersOfTwo() {
+    void findsShortestDecimalAroundPowersOfTwo() {
         for (int exponent = Double.MIN_EXPONENT - 52; exponent <= Double.MAX_EXPONENT; exponent++) {
             double power = Math.scalb(1.0, exponent);
             assertShortest(power);
@@ -97,7 +97,7 @@ class DecimalsTest {
     }
 
     @Test
-    void findsTheShortestTextAroundPowersOfTen() {
+    void findsShortestDecimalAroundPowersOfTen() {
         for (int exponent = -323; exponent <= 308; exponent++) {
             double power = Double.parseDouble("1e" + exponent);
             assertShortest(power);
@@ -107,7 +107,7 @@ class DecimalsTest {
     }
 
     @Test
-    void findsTheShortestTextOfTheSmallestNumbers() {
+    void findsShortestDecimalForSmallestSubnormals() {
         for (long bits = 1; bits <= 5_000; bits++) {
             assertShortest(Double.longBitsToDouble(bits));
         }
@@ -119,11 +119,11 @@ class DecimalsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void findsTheShortestForRandomNumbers(int seed) {
+    void findsShortestDecimalForRandomNumbers(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 2_500; i++) {
-            assertShortest(positive(random.nextLong()));
-            assertShortest(positive(random.nextLong() & ~(0x7FFL << 52))); // subnormal
+            assertShortest(toPositiveDouble(random.nextLong()));
+            assertShortest(toPositiveDouble(random.nextLong() & ~(0x7FFL << 52))); // subnormal
             assertShortest(random.nextInt(1_000_000_000) / 1000.0);
             assertShortest((random.nextLong() >>> random.nextInt(1, 64)) + 1.0);
             double near = NEIGHBOURHOODS[random.nextInt(NEIGHBOURHOODS.length)];
@@ -131,27 +131,27 @@ class DecimalsTest {
         }
     }
 
-    private static double positive(long bits) {
+    private static double toPositiveDouble(long bits) {
         double value = Math.abs(Double.longBitsToDouble(bits));
         return value <= Double.MAX_VALUE && value > 0 ? value : 1;
     }
 
     private static void assertShortest(double value) {
         String text = Decimals.format(value);
-        BigDecimal shown = new BigDecimal(text).stripTrailingZeros();
+        BigDecimal formatted = new BigDecimal(text).stripTrailingZeros();
         BigDecimal exact = new BigDecimal(value);
 
         if (value == 0) {
             assertThat(text).isEqualTo("0");
             return;
         }
-        assertThat(shown.doubleValue()).as(text).isEqualTo(value);
-        int digits = shown.precision();
+        assertThat(formatted.doubleValue()).as(text).isEqualTo(value);
+        int digits = formatted.precision();
         for (RoundingMode mode : new RoundingMode[] {RoundingMode.FLOOR, RoundingMode.CEILING}) {
             BigDecimal other = exact.round(new MathContext(digits, mode));
             if (other.doubleValue() == value) {
                 BigDecimal distance = other.subtract(exact).abs();
-                assertThat(shown.subtract(exact).abs()).as(text).isLessThanOrEqualTo(distance);
+                assertThat(formatted.subtract(exact).abs()).as(text).isLessThanOrEqualTo(distance);
             }
             if (digits > 1) {
                 BigDecimal shorter = exact.round(new MathContext(digits - 1, mode));

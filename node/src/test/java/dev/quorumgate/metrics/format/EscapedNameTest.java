@@ -42,7 +42,7 @@ class EscapedNameTest {
             ab,                unchanged
             '',                unchanged
             """)
-    void unescapesAsTheOriginal(String written, String expected) {
-        assertThat(EscapedName.unescape(written)).isEqualTo(expected.equals("unchanged") ? written : expected);
+    void unescapesLikePushgateway(String escaped, String expected) {
+        assertThat(EscapedName.unescape(escaped)).isEqualTo(expected.equals("unchanged") ? escaped : expected);
     }
 }

@@ -24,7 +24,7 @@ class GoQuoteTest {
             nothing,              ``,                   ""
             """)
     void quotesAsGoDoes(String name, String hex, String expected) {
-        byte[] bytes = bytes(hex);
+        byte[] bytes = parseHex(hex);
 
         assertThat(GoQuote.quote(bytes, 0, bytes.length)).isEqualTo(expected);
     }
@@ -42,8 +42,8 @@ class GoQuoteTest {
                 "FF, 'ÿ'",
                 "80, '\\u0080'"
             })
-    void showsAByteAsTheCodePointOfThatNumber(String hex, String expected) {
-        assertThat(GoQuote.quoteByte(bytes(hex)[0])).isEqualTo(expected);
+    void quotesSingleByteAsLatin1Character(String hex, String expected) {
+        assertThat(GoQuote.quoteByte(parseHex(hex)[0])).isEqualTo(expected);
     }
 
     @Test
@@ -55,7 +55,7 @@ class GoQuoteTest {
                 .isEqualTo("\"a" + "\uD83D\uDE00".repeat(100) + "…\"");
     }
 
-    private static byte[] bytes(String hex) {
+    private static byte[] parseHex(String hex) {
         String digits = hex.replace(" ", "");
         byte[] bytes = new byte[digits.length() / 2];
         for (int i = 0; i < bytes.length; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ParserMemoryTest {
     private static final int BYTES = 2 << 20;
 
-    private static double chargedForEachByte(IntFunction<String> line) throws MalformedPushException {
+    private static double memoryPerBodyByte(IntFunction<String> line) throws MalformedPushException {
         StringBuilder text = new StringBuilder();
         for (int i = 0; text.length() < BYTES; i++) {
             text.append(line.apply(i));
@@ -26,20 +26,20 @@ class ParserMemoryTest {
     }
 
     @Test
-    void longLabelsThatRepeatAreCheap() throws MalformedPushException {
-        assertThat(chargedForEachByte(
+    void repeatedLongLabelsNeedLittleMemory() throws MalformedPushException {
+        assertThat(memoryPerBodyByte(
                         i -> "m" + i / 100 + "{task=\"" + "x".repeat(400) + "\",i=\"" + i % 100 + "\"} 1\n"))
                 .isBetween(3.0, 5.0);
     }
 
     @Test
-    void labelsThatDifferCostMore() throws MalformedPushException {
-        assertThat(chargedForEachByte(i -> "m{task=\"" + "x".repeat(400) + i + "\"} 1\n"))
+    void uniqueLongLabelsNeedMoreMemory() throws MalformedPushException {
+        assertThat(memoryPerBodyByte(i -> "m{task=\"" + "x".repeat(400) + i + "\"} 1\n"))
                 .isBetween(6.0, 8.0);
     }
 
     @Test
-    void shortSamplesCostTheWorstCase() throws MalformedPushException {
-        assertThat(chargedForEachByte(i -> "m" + i + " 1\n")).isEqualTo(ParserMemory.WORST_BYTES_PER_BYTE);
+    void shortSamplesNeedWorstCaseMemory() throws MalformedPushException {
+        assertThat(memoryPerBodyByte(i -> "m" + i + " 1\n")).isEqualTo(ParserMemory.WORST_BYTES_PER_BYTE);
     }
 }

@@ -25,7 +25,7 @@ class Utf8Test {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void decodesWhatAStrictDecoderDecodes(int seed) {
+    void agreesWithStrictJdkDecoder(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             StringBuilder text = new StringBuilder();

@@ -9,7 +9,7 @@ class BytesCacheTest {
     private final BytesCache<Integer> cache = new BytesCache<>();
 
     @Test
-    void findsTheSameBytesAtAnotherPlaceAfterTheirArrayWasReused() {
+    void findsKeyByContentAfterSourceArrayChanges() {
         byte[] body = "..key..".getBytes(UTF_8);
         cache.put(body, 2, 5, 1);
         body[3] = 'x';
@@ -19,7 +19,7 @@ class BytesCacheTest {
     }
 
     @Test
-    void neverReturnsTheValueOfOtherBytes() {
+    void neverReturnsValueOfDifferentKey() {
         int count = 20_000;
         for (int i = 0; i < count; i++) {
             byte[] key = ("key" + i).getBytes(UTF_8);
@@ -39,7 +39,7 @@ class BytesCacheTest {
     }
 
     @Test
-    void keepsNoLongSequence() {
+    void doesNotCacheLongKeys() {
         byte[] key = new byte[513];
         cache.put(key, 0, key.length, 1);
 

@@ -15,21 +15,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class GroupingKeyTest {
     @Test
-    void isDefinedByItsSetOfLabels() {
-        GroupingKey oneWay = GroupingKey.of(List.of(new Label("zone", "eu"), new Label("job", "a")));
-        GroupingKey another = GroupingKey.of(List.of(new Label("job", "a"), new Label("zone", "eu")));
+    void equalityIgnoresLabelOrder() {
+        GroupingKey key = GroupingKey.of(List.of(new Label("zone", "eu"), new Label("job", "a")));
+        GroupingKey reordered = GroupingKey.of(List.of(new Label("job", "a"), new Label("zone", "eu")));
 
-        assertThat(oneWay).isEqualTo(another).hasSameHashCodeAs(another);
-        assertThat(oneWay).hasToString("{job=\"a\",zone=\"eu\"}");
+        assertThat(key).isEqualTo(reordered).hasSameHashCodeAs(reordered);
+        assertThat(key).hasToString("{job=\"a\",zone=\"eu\"}");
     }
 
     @Test
     void distinguishesEmptyFromMissingLabels() {
-        GroupingKey without = GroupingKey.of(Map.of("job", "a"));
-        GroupingKey with = GroupingKey.of(Map.of("job", "a", "instance", ""));
+        GroupingKey withoutInstance = GroupingKey.of(Map.of("job", "a"));
+        GroupingKey emptyInstance = GroupingKey.of(Map.of("job", "a", "instance", ""));
 
-        assertThat(without).isNotEqualTo(with);
-        assertThat(without).isLessThan(with);
+        assertThat(withoutInstance).isNotEqualTo(emptyInstance);
+        assertThat(withoutInstance).isLessThan(emptyInstance);
     }
 
     @Test
@@ -48,7 +48,7 @@ class GroupingKeyTest {
     }
 
     @Test
-    void needsAJobAndUniqueNames() {
+    void requiresJobAndUniqueLabelNames() {
         assertThatThrownBy(() -> GroupingKey.of(Map.of("instance", "a"))).hasMessageContaining("needs a job");
         assertThatThrownBy(() -> GroupingKey.of(Map.of("job", ""))).hasMessageContaining("needs a job");
         assertThatThrownBy(
@@ -64,9 +64,9 @@ class GroupingKeyTest {
     @MethodSource("seeds")
     void survivesEncodingAndDecoding(int seed) {
         Random random = new Random(seed);
-        TreeMap<String, String> labels = new TreeMap<>(Map.of("job", "j" + text(random)));
+        TreeMap<String, String> labels = new TreeMap<>(Map.of("job", "j" + randomString(random)));
         for (int i = random.nextInt(5); i > 0; i--) {
-            labels.put("n" + text(random), text(random));
+            labels.put("n" + randomString(random), randomString(random));
         }
         GroupingKey key = GroupingKey.of(labels);
 
@@ -74,7 +74,7 @@ class GroupingKeyTest {
         assertThat(GroupingKey.decode(key.encoded()).labels()).isEqualTo(key.labels());
     }
 
-    private static String text(Random random) {
+    private static String randomString(Random random) {
         String alphabet = "\0\1\u007Fa\u00E9\uFFFF\uE000";
         List<String> parts = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -12,22 +12,22 @@ class MetricCursorTest {
     private static final List<String> VALUES = List.of("", "a", "v".repeat(200));
 
     @Test
-    void comparesLabelsWhateverTheValuesAre() {
+    void labelComparisonIgnoresSampleValues() {
         Random random = new Random(1);
         int equal = 0;
         for (int i = 0; i < 5000; i++) {
-            List<List<Label>> a = List.of(labels(random), labels(random));
-            List<List<Label>> b = List.of(labels(random), labels(random));
+            List<List<Label>> a = List.of(randomLabels(random), randomLabels(random));
+            List<List<Label>> b = List.of(randomLabels(random), randomLabels(random));
             equal += a.equals(b) ? 1 : 0;
 
-            assertThat(MetricCursor.haveSameLabels(metrics(a, random), metrics(b, random)))
+            assertThat(MetricCursor.haveSameLabels(encodeMetrics(a, random), encodeMetrics(b, random)))
                     .isEqualTo(a.equals(b));
         }
 
         assertThat(equal).isPositive();
     }
 
-    private static List<Label> labels(Random random) {
+    private static List<Label> randomLabels(Random random) {
         List<Label> labels = new ArrayList<>();
         for (int i = random.nextInt(3); i > 0; i--) {
             labels.add(new Label("l" + labels.size(), VALUES.get(random.nextInt(VALUES.size()))));
@@ -35,7 +35,7 @@ class MetricCursorTest {
         return labels;
     }
 
-    private static byte[] metrics(List<List<Label>> series, Random random) {
+    private static byte[] encodeMetrics(List<List<Label>> series, Random random) {
         MetricFamily.Builder family = new MetricFamily.Builder();
         series.forEach(labels -> family.add(labels, new byte[random.nextInt(300)]));
         return family.build(FamilyMetadata.of("m", MetricType.GAUGE)).metrics();

@@ -42,19 +42,19 @@ class BodiesFuzzTest {
 
     @FuzzTest(maxDuration = "5m")
     void text(byte[] body) {
-        assertReadable(body, (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
+        assertRejectedOrRoundTrips(body, (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
     }
 
     @FuzzTest(maxDuration = "5m")
     void openMetrics(byte[] body) {
-        assertReadable(
+        assertRejectedOrRoundTrips(
                 body, (bytes, length, names) -> OpenMetricsParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
     }
 
     @FuzzTest(maxDuration = "5m")
     void protobuf(byte[] body) {
         // Protobuf always has UTF-8 names.
-        assertReadable(
+        assertRejectedOrRoundTrips(
                 body,
                 (bytes, length, rules) -> rules == NameRules.UTF8
                         ? ProtobufParser.parse(bytes, length, ParserMemory.UNCOUNTED)
@@ -68,7 +68,7 @@ class BodiesFuzzTest {
             assertThat(decoded.length())
                     .isEqualTo(new GZIPInputStream(new ByteArrayInputStream(body)).readAllBytes().length);
         } catch (MalformedPushException | BodyTooLargeException e) {
-            assertShort(e);
+            assertShortMessage(e);
         }
     }
 
@@ -81,7 +81,7 @@ class BodiesFuzzTest {
                         .isEqualTo(new SnappyFramedInputStream(new ByteArrayInputStream(body)).readAllBytes().length);
             }
         } catch (MalformedPushException | BodyTooLargeException e) {
-            assertShort(e);
+            assertShortMessage(e);
         }
     }
 
@@ -89,12 +89,12 @@ class BodiesFuzzTest {
         List<PushedFamily> parse(byte[] body, int length, NameRules rules) throws MalformedPushException;
     }
 
-    private static void assertReadable(byte[] body, Parser parser) {
+    private static void assertRejectedOrRoundTrips(byte[] body, Parser parser) {
         for (NameRules rules : NameRules.values()) {
             try {
-                assertStays(parser.parse(body, body.length, rules), rules);
+                assertRoundTrips(parser.parse(body, body.length, rules), rules);
             } catch (MalformedPushException e) {
-                assertShort(e);
+                assertShortMessage(e);
             }
         }
     }
@@ -103,37 +103,37 @@ class BodiesFuzzTest {
      * Asserts that stored families are unchanged after they are exposed as protobuf and pushed again. The text format
      * must be stable from the second round trip on.
      */
-    private static void assertStays(List<PushedFamily> pushed, NameRules rules) {
-        List<MetricFamily> stored = stored(pushed);
-        byte[] protobuf = protobuf(stored);
-        assertThat(stored(accepted(
+    private static void assertRoundTrips(List<PushedFamily> pushed, NameRules rules) {
+        List<MetricFamily> stored = toStoredFamilies(pushed);
+        byte[] protobuf = encodeProtobuf(stored);
+        assertThat(toStoredFamilies(parseOrFail(
                         protobuf,
                         rules,
                         (bytes, length, unused) -> ProtobufParser.parse(bytes, length, ParserMemory.UNCOUNTED))))
                 .isEqualTo(stored);
         if (rules == NameRules.LEGACY) {
-            byte[] text = text(stored);
-            byte[] again = text(stored(accepted(
+            byte[] text = encodeText(stored);
+            byte[] reencoded = encodeText(toStoredFamilies(parseOrFail(
                     text,
                     rules,
                     (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED))));
-            assertThat(text(stored(accepted(
-                            again,
+            assertThat(encodeText(toStoredFamilies(parseOrFail(
+                            reencoded,
                             rules,
                             (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED)))))
-                    .isEqualTo(again);
+                    .isEqualTo(reencoded);
         }
     }
 
     /** Returns the families as a group would store them, or an empty list if the push is inconsistent. */
-    private static List<MetricFamily> stored(List<PushedFamily> pushed) {
+    private static List<MetricFamily> toStoredFamilies(List<PushedFamily> pushed) {
         Command command = TestPushes.put(
                 TestPushes.key("a", "instance", "b"),
                 pushed.stream().filter(family -> !family.metrics().isEmpty()).toArray(PushedFamily[]::new));
         return command instanceof Command.Push push ? push.families() : List.of();
     }
 
-    private static List<PushedFamily> accepted(byte[] body, NameRules rules, Parser parser) {
+    private static List<PushedFamily> parseOrFail(byte[] body, NameRules rules, Parser parser) {
         try {
             return parser.parse(body, body.length, rules);
         } catch (MalformedPushException e) {
@@ -141,7 +141,7 @@ class BodiesFuzzTest {
         }
     }
 
-    private static byte[] text(List<MetricFamily> families) {
+    private static byte[] encodeText(List<MetricFamily> families) {
         ByteBuilder out = new ByteBuilder(1024);
         for (MetricFamily family : families) {
             TextDialect.PROMETHEUS.appendHeader(
@@ -155,7 +155,7 @@ class BodiesFuzzTest {
         return out.toByteArray();
     }
 
-    private static byte[] protobuf(List<MetricFamily> families) {
+    private static byte[] encodeProtobuf(List<MetricFamily> families) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (MetricFamily family : families) {
             ByteBuilder header = new ByteBuilder(128);
@@ -172,7 +172,7 @@ class BodiesFuzzTest {
         return out.toByteArray();
     }
 
-    private static void assertShort(Exception refusal) {
+    private static void assertShortMessage(Exception refusal) {
         assertThat(refusal.getMessage()).isNotEmpty().hasSizeLessThan(MESSAGE_LENGTH_MAX);
     }
 }

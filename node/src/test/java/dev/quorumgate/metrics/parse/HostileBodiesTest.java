@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.Shown;
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.protobuf.NativeHistogramTest;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
@@ -51,9 +51,9 @@ class HostileBodiesTest {
             m 2 1234567890
             """;
 
-    private static final byte[] PROTOBUF = ProtobufParserTest.delimited(List.of(
+    private static final byte[] PROTOBUF = ProtobufParserTest.encodeDelimited(List.of(
             ProtobufParserTest.family(
-                    "h", MetricType.HISTOGRAM, ProtobufParserTest.histogram(NativeHistogramTest.consistent())),
+                    "h", MetricType.HISTOGRAM, ProtobufParserTest.histogram(NativeHistogramTest.validHistogram())),
             ProtobufParserTest.family(
                     "g", MetricType.GAUGE, ProtobufParserTest.gauge(1, "a", "é"), ProtobufParserTest.gauge(2))));
 
@@ -63,7 +63,7 @@ class HostileBodiesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void changedTextGivesFamiliesOrARefusal(int seed) {
+    void mutatedTextIsParsedOrRejectedCleanly(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             byte[] body = mutate(
@@ -81,7 +81,7 @@ class HostileBodiesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void changedProtobufGivesFamiliesOrARefusal(int seed) {
+    void mutatedProtobufIsParsedOrRejectedCleanly(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             byte[] body = mutate(PROTOBUF, new byte[] {0, 1, 8, 0x0A, 0x12, 0x7F, -1, (byte) 0x80}, random);
@@ -95,17 +95,17 @@ class HostileBodiesTest {
 
     /** Asserts that later stages can read the parsed families. */
     private static void assertValid(List<PushedFamily> families) {
-        assertThat(Shown.lines(families)).isNotNull();
+        assertThat(FamilyFormatter.toLines(families)).isNotNull();
         assertThat(families).extracting(PushedFamily::name).doesNotHaveDuplicates();
     }
 
-    private static byte[] mutate(byte[] valid, byte[] favourites, Random random) {
+    private static byte[] mutate(byte[] valid, byte[] specialBytes, Random random) {
         byte[] body = valid.clone();
         for (int changes = random.nextInt(4); changes > 0 && body.length > 0; changes--) {
             int position = random.nextInt(body.length);
             switch (random.nextInt(5)) {
                 case 0 -> body[position] = (byte) random.nextInt(256);
-                case 1 -> body[position] = favourites[random.nextInt(favourites.length)];
+                case 1 -> body[position] = specialBytes[random.nextInt(specialBytes.length)];
                 case 2 -> body = Arrays.copyOf(body, position);
                 case 3 -> body[position] ^= (byte) (1 << random.nextInt(8));
                 default -> System.arraycopy(body, position, body, random.nextInt(position + 1), body.length - position);
@@ -114,29 +114,29 @@ class HostileBodiesTest {
         return body;
     }
 
-    static Stream<Arguments> expensive() {
+    static Stream<Arguments> worstCaseBodies() {
         return Stream.of(
-                arguments("samples", text("", i -> "m{a=\"1\"} 1\n")),
-                arguments("families", text("", i -> "m" + i + " 1\n")),
-                arguments("label sets of a histogram", text("# TYPE h histogram\n", i -> "h{a=\"" + i + "\"} 1\n")),
+                arguments("samples", buildLargeBody("", i -> "m{a=\"1\"} 1\n")),
+                arguments("families", buildLargeBody("", i -> "m" + i + " 1\n")),
+                arguments("label sets of a histogram", buildLargeBody("# TYPE h histogram\n", i -> "h{a=\"" + i + "\"} 1\n")),
                 arguments(
                         "label sets with one hash code",
-                        text("# TYPE h histogram\n", i -> "h{a=\"" + colliding(i) + "\"} 1\n")),
-                arguments("names with one hash code", text("", i -> colliding(i) + " 1\n")),
-                arguments("buckets in falling order", text("# TYPE h histogram\n", i -> "h{le=\"-" + i + "\"} 1\n")),
-                arguments("labels of one sample", text("m{", i -> "a" + i + "=\"\",")),
-                arguments("labels with one hash code", text("m{", i -> colliding(i) + "=\"\",")),
-                arguments("escapes", text("m{a=\"", i -> "\\n")),
-                arguments("digits", text("m 1", i -> "0")),
-                arguments("digits of a timestamp", text("m 1 ", i -> "1")),
-                arguments("one long name", text("", i -> "a")),
-                arguments("empty lines", text("", i -> "\n")),
-                arguments("open braces", text("", i -> "{")));
+                        buildLargeBody("# TYPE h histogram\n", i -> "h{a=\"" + collidingString(i) + "\"} 1\n")),
+                arguments("names with one hash code", buildLargeBody("", i -> collidingString(i) + " 1\n")),
+                arguments("buckets in falling order", buildLargeBody("# TYPE h histogram\n", i -> "h{le=\"-" + i + "\"} 1\n")),
+                arguments("labels of one sample", buildLargeBody("m{", i -> "a" + i + "=\"\",")),
+                arguments("labels with one hash code", buildLargeBody("m{", i -> collidingString(i) + "=\"\",")),
+                arguments("escapes", buildLargeBody("m{a=\"", i -> "\\n")),
+                arguments("digits", buildLargeBody("m 1", i -> "0")),
+                arguments("digits of a timestamp", buildLargeBody("m 1 ", i -> "1")),
+                arguments("one long name", buildLargeBody("", i -> "a")),
+                arguments("empty lines", buildLargeBody("", i -> "\n")),
+                arguments("open braces", buildLargeBody("", i -> "{")));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("expensive")
-    void takesTimeInProportionToTheBody(String name, byte[] body) {
+    @MethodSource("worstCaseBodies")
+    void parsesWorstCaseBodiesWithinTimeLimit(String name, byte[] body) {
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
             try {
                 TextParser.parse(body, body.length, NameRules.LEGACY, ParserMemory.UNCOUNTED);
@@ -146,7 +146,7 @@ class HostileBodiesTest {
         });
     }
 
-    private static byte[] text(String start, IntFunction<String> line) {
+    private static byte[] buildLargeBody(String start, IntFunction<String> line) {
         StringBuilder text = new StringBuilder(start);
         for (int i = 0; text.length() < 2 << 20; i++) {
             text.append(line.apply(i));
@@ -155,7 +155,7 @@ class HostileBodiesTest {
     }
 
     /** Returns a distinct string for each number. All returned strings have the same hash code. */
-    private static String colliding(int number) {
+    private static String collidingString(int number) {
         StringBuilder text = new StringBuilder();
         for (int bit = 0; bit < 20; bit++) {
             text.append((number >> bit & 1) == 0 ? "Aa" : "BB");

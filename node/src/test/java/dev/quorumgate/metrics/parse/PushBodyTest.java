@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.metrics.format.Shown;
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParserTest;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.proto.client.MetricType;
@@ -35,46 +35,46 @@ import org.xerial.snappy.SnappyFramedOutputStream;
 class PushBodyTest {
     private static final int BYTES_MAX = 100_000;
     private static final String TEXT = "m 1\n";
-    private static final String FULL =
+    private static final String PROTOBUF_TYPE =
             "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
     static Stream<String> protobufTypes() {
         return Stream.of(
-                FULL,
+                PROTOBUF_TYPE,
                 "application/vnd.google.protobuf;encoding=delimited;proto=io.prometheus.client.MetricFamily",
                 "Application/VND.Google.Protobuf; PROTO=io.prometheus.client.MetricFamily; Encoding=delimited",
                 "application/vnd.google.protobuf; proto=\"io.prometheus.client.MetricFamily\"; encoding=\"delimited\"",
                 "application/vnd.google.protobuf ; proto = io.prometheus.client.MetricFamily ;\tencoding= delimited",
-                FULL + "; charset=utf-8; escaping=\"a;\\\"b\"",
-                FULL + "; x=\"C:\\dir\"",
-                FULL + "; encoding=delimited",
-                FULL + ";",
-                " " + FULL + " ; ");
+                PROTOBUF_TYPE + "; charset=utf-8; escaping=\"a;\\\"b\"",
+                PROTOBUF_TYPE + "; x=\"C:\\dir\"",
+                PROTOBUF_TYPE + "; encoding=delimited",
+                PROTOBUF_TYPE + ";",
+                " " + PROTOBUF_TYPE + " ; ");
     }
 
     @ParameterizedTest(name = "Content-Type: {0}")
     @MethodSource("protobufTypes")
-    void readsProtobufWhenTheTypeSaysSoCompletely(String contentType) throws Exception {
-        byte[] body = ProtobufParserTest.delimited(
+    void parsesProtobufWhenContentTypeHasAllParameters(String contentType) throws Exception {
+        byte[] body = ProtobufParserTest.encodeDelimited(
                 List.of(ProtobufParserTest.family("g", MetricType.GAUGE, ProtobufParserTest.gauge(1))));
 
-        assertThat(Shown.lines(read(body, "").parse(contentType, NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse(contentType, NameRules.LEGACY)))
                 .containsExactly("gauge g{} 1");
     }
 
     @Test
-    void explainsHowAMislabelledBodyWasRead() throws Exception {
+    void errorHintsAtUnknownEncodingOrIncompleteContentType() throws Exception {
         byte[] zstd = {0x28, (byte) 0xB5, 0x2F, (byte) 0xFD, 0x04};
 
-        assertThatThrownBy(() -> read(zstd, "zstd").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(zstd, "zstd").parse("", NameRules.LEGACY))
                 .hasMessageEndingWith("\n" + ErrorHints.UNKNOWN_ENCODING);
-        assertThatThrownBy(() -> read(zstd, "identity").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(zstd, "identity").parse("", NameRules.LEGACY))
                 .hasMessageNotContaining("Content-Encoding");
-        assertThatThrownBy(() -> read(zstd, "").parse("application/vnd.google.protobuf", NameRules.LEGACY))
-                .hasMessageEndingWith("\n" + ErrorHints.HALF_PROTOBUF);
+        assertThatThrownBy(() -> decode(zstd, "").parse("application/vnd.google.protobuf", NameRules.LEGACY))
+                .hasMessageEndingWith("\n" + ErrorHints.PROTOBUF_CONTENT_TYPE);
     }
 
-    static Stream<Arguments> savedTexts() {
+    static Stream<Arguments> textEncodings() {
         String text = "# TYPE m gauge\nm{a=\"é\"} 1\n";
         return Stream.of(
                 arguments("a byte order mark", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_8)),
@@ -86,23 +86,23 @@ class PushBodyTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("savedTexts")
-    void readsTextInEveryUnicodeEncoding(String name, byte[] body) throws Exception {
-        assertThat(Shown.lines(read(body, "").parse("text/plain", NameRules.LEGACY)))
+    @MethodSource("textEncodings")
+    void parsesTextWithBomUtf16OrCarriageReturns(String name, byte[] body) throws Exception {
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse("text/plain", NameRules.LEGACY)))
                 .containsExactly("gauge m{a=\"é\"} 1");
     }
 
     @Test
-    void refusesTextThatIsPartlyUtf16() {
+    void rejectsPartlyUtf16Text() {
         byte[] body = "\uFEFFm 1\n\uD800".getBytes(StandardCharsets.UTF_16LE);
         body[body.length - 2] = 0;
         body[body.length - 1] = (byte) 0xD8;
 
-        assertThatThrownBy(() -> read(body, "").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
                 .hasMessageStartingWith("the body starts as UTF-16 and continues in another encoding");
     }
 
-    static Stream<String> otherTypes() {
+    static Stream<String> nonProtobufTypes() {
         return Stream.of(
                 "",
                 ";;;",
@@ -111,28 +111,28 @@ class PushBodyTest {
                 "application/openmetrics-text; version=1.0.0",
                 "application/vnd.google.protobuf",
                 "application/vnd.google.protobuf; encoding=delimited",
-                FULL.replace("encoding=delimited", "encoding=Delimited"),
-                FULL.replace("encoding=delimited", "encoding=text"),
-                FULL.replace("MetricFamily", "metricfamily"),
-                FULL + "; encoding=text",
-                FULL + "; x",
-                FULL + "; x=",
-                FULL + "; =x",
-                FULL + "; x=\"open",
-                FULL + " x",
-                FULL.replace("protobuf;", "protobuf/x;"),
-                FULL.replace("application/", "application/ "),
-                "application" + FULL);
+                PROTOBUF_TYPE.replace("encoding=delimited", "encoding=Delimited"),
+                PROTOBUF_TYPE.replace("encoding=delimited", "encoding=text"),
+                PROTOBUF_TYPE.replace("MetricFamily", "metricfamily"),
+                PROTOBUF_TYPE + "; encoding=text",
+                PROTOBUF_TYPE + "; x",
+                PROTOBUF_TYPE + "; x=",
+                PROTOBUF_TYPE + "; =x",
+                PROTOBUF_TYPE + "; x=\"open",
+                PROTOBUF_TYPE + " x",
+                PROTOBUF_TYPE.replace("protobuf;", "protobuf/x;"),
+                PROTOBUF_TYPE.replace("application/", "application/ "),
+                "application" + PROTOBUF_TYPE);
     }
 
     @ParameterizedTest(name = "Content-Type: {0}")
-    @MethodSource("otherTypes")
-    void readsEverythingElseAsText(String contentType) throws Exception {
-        assertThat(Shown.lines(read(bytes(TEXT), "").parse(contentType, NameRules.LEGACY)))
+    @MethodSource("nonProtobufTypes")
+    void parsesNonProtobufContentTypesAsText(String contentType) throws Exception {
+        assertThat(FamilyFormatter.toLines(decode(bytes(TEXT), "").parse(contentType, NameRules.LEGACY)))
                 .containsExactly("untyped m{} 1");
     }
 
-    static Stream<Arguments> encoded() throws IOException {
+    static Stream<Arguments> encodedBodies() throws IOException {
         byte[] text = bytes(TEXT);
         return Stream.of(
                 arguments("nothing", "", text),
@@ -159,42 +159,42 @@ class PushBodyTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("encoded")
-    void decodesBodies(String name, String encoding, byte[] body) throws Exception {
-        PushBody read = read(body, encoding);
+    @MethodSource("encodedBodies")
+    void decodesBodyByContentEncoding(String name, String encoding, byte[] body) throws Exception {
+        PushBody decoded = decode(body, encoding);
 
-        assertThat(Shown.lines(read.parse("", NameRules.LEGACY))).containsExactly("untyped m{} 1");
-        assertThat(read.length()).isEqualTo(TEXT.length());
+        assertThat(FamilyFormatter.toLines(decoded.parse("", NameRules.LEGACY))).containsExactly("untyped m{} 1");
+        assertThat(decoded.length()).isEqualTo(TEXT.length());
     }
 
     @Test
     void acceptsAnEmptySnappyBody() throws Exception {
-        assertThat(read(new byte[0], "snappy").parse("", NameRules.LEGACY)).isEmpty();
+        assertThat(decode(new byte[0], "snappy").parse("", NameRules.LEGACY)).isEmpty();
     }
 
-    static Stream<Arguments> damaged() throws IOException {
+    static Stream<Arguments> corruptBodies() throws IOException {
         byte[] gzip = gzip(bytes(TEXT));
         byte[] snappy = snappy(bytes(TEXT));
         return Stream.of(
                 arguments("gzip: nothing", "gzip", new byte[0], "EOF"),
                 arguments("gzip: plain text, short", "gzip", bytes(TEXT), "unexpected EOF"),
                 arguments("gzip: plain text", "gzip", bytes(TEXT + TEXT + TEXT), "gzip: invalid header"),
-                arguments("gzip: another method", "gzip", with(gzip, 2, 7), "gzip: invalid header"),
+                arguments("gzip: another method", "gzip", withByte(gzip, 2, 7), "gzip: invalid header"),
                 arguments("gzip: half a header", "gzip", Arrays.copyOf(gzip, 9), "unexpected EOF"),
                 arguments("gzip: a header without data", "gzip", Arrays.copyOf(gzip, 10), "unexpected EOF"),
                 arguments("gzip: half the data", "gzip", Arrays.copyOf(gzip, 13), "unexpected EOF"),
                 arguments("gzip: no trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 8), "unexpected EOF"),
                 arguments("gzip: half a trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 1), "unexpected EOF"),
-                arguments("gzip: another checksum", "gzip", with(gzip, gzip.length - 8, 0), "gzip: invalid checksum"),
-                arguments("gzip: another length", "gzip", with(gzip, gzip.length - 1, 1), "gzip: invalid checksum"),
+                arguments("gzip: another checksum", "gzip", withByte(gzip, gzip.length - 8, 0), "gzip: invalid checksum"),
+                arguments("gzip: another length", "gzip", withByte(gzip, gzip.length - 1, 1), "gzip: invalid checksum"),
                 arguments("gzip: more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 10), "gzip: invalid header"),
                 arguments("gzip: a little more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 1), "unexpected EOF"),
                 arguments(
                         "gzip: another checksum of the header",
                         "gzip",
-                        with(withOptionalFields(gzip), 16, 1),
+                        withByte(withOptionalFields(gzip), 16, 1),
                         "gzip: invalid header"),
-                arguments("gzip: no block type", "gzip", with(gzip, 10, 7), "flate: corrupt input before offset 1"),
+                arguments("gzip: no block type", "gzip", withByte(gzip, 10, 7), "flate: corrupt input before offset 1"),
                 arguments("snappy: plain text", "snappy", bytes(TEXT + TEXT), "snappy: corrupt input"),
                 arguments(
                         "snappy: half a chunk",
@@ -202,8 +202,8 @@ class PushBodyTest {
                         Arrays.copyOf(snappy, snappy.length - 1),
                         "snappy: corrupt input"),
                 arguments("snappy: half a header", "snappy", Arrays.copyOf(snappy, 13), "snappy: corrupt input"),
-                arguments("snappy: another checksum", "snappy", with(snappy, 14, 0), "snappy: corrupt input"),
-                arguments("snappy: another identifier", "snappy", with(snappy, 5, 'n'), "snappy: corrupt input"),
+                arguments("snappy: another checksum", "snappy", withByte(snappy, 14, 0), "snappy: corrupt input"),
+                arguments("snappy: another identifier", "snappy", withByte(snappy, 5, 'n'), "snappy: corrupt input"),
                 arguments(
                         "snappy: a chunk to know of",
                         "snappy",
@@ -227,54 +227,54 @@ class PushBodyTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("damaged")
-    void refusesDamagedBodies(String name, String encoding, byte[] body, String message) {
-        assertThatThrownBy(() -> read(body, encoding))
+    @MethodSource("corruptBodies")
+    void rejectsCorruptCompressedBodies(String name, String encoding, byte[] body, String message) {
+        assertThatThrownBy(() -> decode(body, encoding))
                 .isInstanceOf(MalformedPushException.class)
                 .message()
                 .startsWith(message + "\n");
     }
 
-    static Stream<Arguments> sized() throws IOException {
-        byte[] most = new byte[BYTES_MAX];
-        byte[] more = new byte[BYTES_MAX + 1];
-        byte[] much = new byte[50 * BYTES_MAX];
+    static Stream<Arguments> sizeLimitCases() throws IOException {
+        byte[] atLimit = new byte[BYTES_MAX];
+        byte[] overLimit = new byte[BYTES_MAX + 1];
+        byte[] farOverLimit = new byte[50 * BYTES_MAX];
         return Stream.of(
-                arguments("as it is, as large as it may be", "", most, true),
-                arguments("as it is, a byte more", "", more, false),
-                arguments("gzip, as large as it may be", "gzip", gzip(most), true),
-                arguments("gzip, a byte more", "gzip", gzip(more), false),
-                arguments("gzip, a bomb", "gzip", gzip(much), false),
-                arguments("gzip, a bomb of many members", "gzip", join(gzip(most), gzip(most)), false),
+                arguments("as it is, as large as it may be", "", atLimit, true),
+                arguments("as it is, a byte more", "", overLimit, false),
+                arguments("gzip, as large as it may be", "gzip", gzip(atLimit), true),
+                arguments("gzip, a byte more", "gzip", gzip(overLimit), false),
+                arguments("gzip, a bomb", "gzip", gzip(farOverLimit), false),
+                arguments("gzip, a bomb of many members", "gzip", join(gzip(atLimit), gzip(atLimit)), false),
                 arguments("gzip, members that hold nothing", "gzip", repeat(gzip(new byte[0]), BYTES_MAX), false),
-                arguments("snappy, as large as it may be", "snappy", snappy(most), true),
-                arguments("snappy, a byte more", "snappy", snappy(more), false),
-                arguments("snappy, a bomb", "snappy", snappy(much), false),
+                arguments("snappy, as large as it may be", "snappy", snappy(atLimit), true),
+                arguments("snappy, a byte more", "snappy", snappy(overLimit), false),
+                arguments("snappy, a bomb", "snappy", snappy(farOverLimit), false),
                 arguments(
                         "snappy, chunks to skip",
                         "snappy",
-                        join(snappy(most), repeat(hex("80 00 0000"), BYTES_MAX)),
+                        join(snappy(atLimit), repeat(hex("80 00 0000"), BYTES_MAX)),
                         false));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("sized")
-    void refusesBodiesOverTheLimit(String name, String encoding, byte[] body, boolean fits) throws Exception {
+    @MethodSource("sizeLimitCases")
+    void rejectsBodiesOverSizeLimit(String name, String encoding, byte[] body, boolean fits) throws Exception {
         if (fits) {
-            assertThat(read(body, encoding).length()).isEqualTo(BYTES_MAX);
+            assertThat(decode(body, encoding).length()).isEqualTo(BYTES_MAX);
         } else {
-            assertThatThrownBy(() -> read(body, encoding))
+            assertThatThrownBy(() -> decode(body, encoding))
                     .isInstanceOf(BodyTooLargeException.class)
                     .hasMessage("the body is larger than the limit of 100000 bytes");
         }
     }
 
     @Test
-    void asksForMemoryBeforeItDecompresses() throws Exception {
-        AtomicInteger asked = new AtomicInteger();
+    void reservesMemoryBeforeDecompressing() throws Exception {
+        AtomicInteger reserved = new AtomicInteger();
 
-        PushBody.decode(bytes(TEXT), TEXT.length(), "", BYTES_MAX, asked::addAndGet);
-        assertThat(asked).hasValue(TEXT.length());
+        PushBody.decode(bytes(TEXT), TEXT.length(), "", BYTES_MAX, reserved::addAndGet);
+        assertThat(reserved).hasValue(TEXT.length());
 
         byte[] bomb = gzip(new byte[BYTES_MAX]);
         assertThatThrownBy(() -> PushBody.decode(bomb, bomb.length, "gzip", BYTES_MAX, more -> {
@@ -283,7 +283,7 @@ class PushBodyTest {
                 .hasMessage("no memory");
     }
 
-    private static PushBody read(byte[] body, String encoding) throws MalformedPushException, BodyTooLargeException {
+    private static PushBody decode(byte[] body, String encoding) throws MalformedPushException, BodyTooLargeException {
         return PushBody.decode(body, body.length, encoding, BYTES_MAX, any -> {});
     }
 
@@ -323,7 +323,7 @@ class PushBodyTest {
         return new byte[] {(byte) masked, (byte) (masked >> 8), (byte) (masked >> 16), (byte) (masked >> 24)};
     }
 
-    private static byte[] with(byte[] bytes, int index, int value) {
+    private static byte[] withByte(byte[] bytes, int index, int value) {
         byte[] changed = bytes.clone();
         changed[index] = (byte) value;
         return changed;

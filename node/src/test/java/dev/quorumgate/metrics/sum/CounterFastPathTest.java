@@ -22,13 +22,13 @@ class CounterFastPathTest {
         "value: -1, false",
         "'', false"
     })
-    void givesTheSameBytesAsTheGeneralCode(String counter, boolean isShortcut) throws Exception {
+    void matchesGeneralAggregationOrReturnsNull(String counter, boolean usesFastPath) throws Exception {
         Metric stored = TextFormat.parse("counter {value: 1.5 created_timestamp {seconds: 5}}", Metric.class);
         Metric pushed = TextFormat.parse("counter {" + counter + "}", Metric.class);
 
-        assertThat(CounterFastPath.add(family(stored), family(pushed), Increment.Origin.PUSH))
+        assertThat(CounterFastPath.tryAdd(family(stored), family(pushed), Increment.Origin.PUSH))
                 .isEqualTo(
-                        isShortcut
+                        usesFastPath
                                 ? family(new SeriesSum(
                                                 MetricType.COUNTER,
                                                 GaugeMode.LAST,

@@ -20,18 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HistogramSumTest {
     @Test
-    void theSumOfNativeHistogramsIsTheHistogramOfAllObservations() throws NotAddableException {
+    void nativeHistogramSumEqualsHistogramOfAllObservations() throws NotAddableException {
         Random random = new Random(1);
         for (int round = 0; round < 200; round++) {
-            List<Double> all = random.doubles(30, -6, 6).map(Math::exp).boxed().toList();
+            List<Double> observations = random.doubles(30, -6, 6).map(Math::exp).boxed().toList();
             int first = random.nextInt(8) - 2;
             int second = random.nextInt(8) - 2;
 
             Histogram sum = HistogramSum.of(
-                            Optional.of(observed(all.subList(0, 10), first)), observed(all.subList(10, 30), second))
+                            Optional.of(nativeHistogramOf(observations.subList(0, 10), first)), nativeHistogramOf(observations.subList(10, 30), second))
                     .build();
 
-            assertThat(sum).isEqualTo(observed(all, Math.min(first, second)));
+            assertThat(sum).isEqualTo(nativeHistogramOf(observations, Math.min(first, second)));
         }
     }
 
@@ -56,13 +56,13 @@ class HistogramSumTest {
         "zero_threshold: 1 sample_count: 9007199254740992, 2^53",
         "zero_threshold: 1 positive_span {offset: 2000000000 length: 1} positive_delta: 1, out of range"
     })
-    void refusesHistogramsThatDoNotFit(String pushed, String reason) {
+    void rejectsIncompatibleHistograms(String pushed, String reason) {
         assertThatThrownBy(() -> HistogramSum.of(Optional.of(parse("zero_threshold: 1")), parse(pushed)))
                 .hasMessageContaining(reason);
     }
 
     @Test
-    void aTotalKeepsTheTimeOfItsFirstPush() throws Exception {
+    void totalUsesFirstPushTimeAsCreatedTimestamp() throws Exception {
         Metric pushed = Metric.newBuilder()
                 .setHistogram(parse("created_timestamp {seconds: 1}"))
                 .build();
@@ -77,7 +77,7 @@ class HistogramSumTest {
         assertThat(second.getHistogram().getCreatedTimestamp().getSeconds()).isEqualTo(5);
     }
 
-    private static Histogram observed(List<Double> values, int schema) {
+    private static Histogram nativeHistogramOf(List<Double> values, int schema) {
         Map<Integer, Long> counts = new TreeMap<>();
         values.forEach(value ->
                 counts.merge((int) Math.ceil(Math.scalb(Math.log(value) / Math.log(2), schema)), 1L, Long::sum));
@@ -88,7 +88,7 @@ class HistogramSumTest {
                 .setZeroThreshold(0)
                 .setZeroCount(0);
         int end = 0;
-        long before = 0;
+        long previousCount = 0;
         for (Map.Entry<Integer, Long> bucket : counts.entrySet()) {
             int index = bucket.getKey();
             if (!counts.containsKey(index - 1)) {
@@ -97,8 +97,8 @@ class HistogramSumTest {
                 histogram.addPositiveSpanBuilder().setOffset(index - end).setLength(length);
                 end = index + length;
             }
-            histogram.addPositiveDelta(bucket.getValue() - before);
-            before = bucket.getValue();
+            histogram.addPositiveDelta(bucket.getValue() - previousCount);
+            previousCount = bucket.getValue();
         }
         return histogram.build();
     }

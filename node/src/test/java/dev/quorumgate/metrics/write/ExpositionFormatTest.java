@@ -10,9 +10,9 @@ class ExpositionFormatTest {
     private static final Map<String, String> TYPES = Map.of(
             "text", "text/plain; version=0.0.4; charset=utf-8",
             "openmetrics", "application/openmetrics-text; version=1.0.0; charset=utf-8",
-            "protobuf", protobuf("delimited"),
-            "debug", protobuf("text"),
-            "compact", protobuf("compact-text"));
+            "protobuf", protobufContentType("delimited"),
+            "debug", protobufContentType("text"),
+            "compact", protobufContentType("compact-text"));
 
     @ParameterizedTest(name = "Accept: {0}")
     @CsvSource(
@@ -50,14 +50,14 @@ class ExpositionFormatTest {
                 "*/*;escaping=values | text | values",
                 "text/html;escaping=dots;q=0.1,text/plain;q=0.2 | text | underscores",
             })
-    void answersWhatWasAskedForOrText(String accept, String encoding, String escaping) {
+    void negotiatesAcceptedFormatOrFallsBackToText(String accept, String encoding, String escaping) {
         String contentType =
                 ExpositionFormat.negotiate(accept == null ? "" : accept).contentType();
 
         assertThat(contentType).isEqualTo(TYPES.get(encoding) + "; escaping=" + escaping);
     }
 
-    private static String protobuf(String encoding) {
+    private static String protobufContentType(String encoding) {
         return "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=" + encoding;
     }
 }

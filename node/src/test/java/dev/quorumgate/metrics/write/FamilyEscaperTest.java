@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FamilyEscaperTest {
     @ParameterizedTest(name = "{0} at a time")
     @ValueSource(ints = {7, 1000})
-    void dropsTheSameSeriesHoweverManyAreComparedAtATime(int comparedMax) {
+    void dropsSameDuplicateSeriesRegardlessOfBatchSize(int comparedMax) {
         List<MetricFamily> groups = List.of(family("a.b", 0, 60), family("a-b", 40, 100), family("a_b", 20, 30));
         FamilyEscaper escaper = new FamilyEscaper(groups::forEach, Escaping.UNDERSCORES, comparedMax);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProtobufTextEncoderTest {
     @ParameterizedTest(name = "compact: {0}")
     @ValueSource(booleans = {false, true})
-    void printsALargeHistogramInPartsAsTheLibraryPrintsItWhole(boolean isCompact) {
+    void largeHistogramOutputMatchesProtobufTextFormat(boolean isCompact) {
         Histogram.Builder histogram = Histogram.newBuilder()
                 .setSampleCount(3)
                 .setSchema(2)
@@ -35,7 +35,7 @@ class ProtobufTextEncoderTest {
                     .addPositiveDelta(-i)
                     .addNegativeCount(i * 1e5);
         }
-        dev.quorumgate.proto.client.MetricFamily whole = dev.quorumgate.proto.client.MetricFamily.newBuilder()
+        dev.quorumgate.proto.client.MetricFamily message = dev.quorumgate.proto.client.MetricFamily.newBuilder()
                 .addMetric(Metric.newBuilder()
                         .addLabel(LabelPair.newBuilder().setName("a").setValue("ä\r\n"))
                         .setHistogram(histogram))
@@ -44,13 +44,13 @@ class ProtobufTextEncoderTest {
         ByteBuilder out = new ByteBuilder(16);
 
         new ProtobufTextEncoder(out, isCompact)
-                .appendMetrics(MetricFamily.ofCanonical(metadata, whole.toByteArray()), MetricType.HISTOGRAM);
+                .appendMetrics(MetricFamily.ofCanonical(metadata, message.toByteArray()), MetricType.HISTOGRAM);
 
         assertThat(new String(out.toByteArray(), StandardCharsets.UTF_8))
                 .isEqualTo((isCompact ? " " : "")
                         + TextFormat.printer()
                                 .escapingNonAscii(false)
                                 .emittingSingleLine(isCompact)
-                                .printToString(whole));
+                                .printToString(message));
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groups;
-import static dev.quorumgate.state.apply.LargePushes.names;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
+import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,13 +15,13 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.Trash;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,24 +52,24 @@ class BacklogTest {
     private final TestReplica replica = new TestReplica();
 
     @BeforeEach
-    void fill() {
-        replica.store(groups(GROUPS, BacklogTest::keyOf, names("n", 12)));
+    void storeGroups() {
+        replica.applyAll(groupPushes(GROUPS, BacklogTest::keyOf, gaugeFamilies("n", 12)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"matchers", "keys", "wipe"})
-    void aLargeDeletionSparesNewPushesAndIsUndoneAsOne(String kind) {
+    void largeDeletionSkipsConcurrentPushesAndIsFullyRestorable(String kind) {
         GroupingKey imported = keyOf(GROUPS - 2);
-        replica.betweenSteps(step -> {
-            replica.store(List.of(
+        replica.runBetweenEntries(step -> {
+            replica.applyAll(List.of(
                     put(LAST, gauge("new", 1)),
                     put(keyOf(GROUPS), gauge("new", 1)),
                     ((Command.Push) put(imported, gauge("new", 1)))
-                            .importedWith(new Command.Times(Long.MAX_VALUE, 0))));
+                            .asImport(new Command.ImportMetadata(Long.MAX_VALUE, 0))));
             replica.restart();
         });
 
-        Outcome outcome = replica.run(deletion(kind));
+        Outcome outcome = replica.run(deleteCommand(kind));
 
         assertThat(outcome).isEqualTo(new Outcome.Accepted(GROUPS - 2, Optional.empty()));
         assertThat(storedKeys()).containsExactly(imported, LAST, keyOf(GROUPS));
@@ -77,55 +77,55 @@ class BacklogTest {
         replica.view().history().trash().byKey().forEachEntry((key, group) -> deletions.add(group.deletion()));
         assertThat(deletions).hasSize(1);
 
-        replica.betweenSteps(step -> {});
-        assertThat(replica.run(Command.Restore.of(allKeys().subList(0, GROUPS - 2), PushRules.CHECKED)))
+        replica.runBetweenEntries(step -> {});
+        assertThat(replica.run(Command.Restore.of(allKeys().subList(0, GROUPS - 2), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(GROUPS - 2, 0, ""));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"matchers", "keys", "wipe"})
-    void aLargeDeletionCountsTheGroupsThatTheTrashLacks(String kind) {
+    void largeDeletionReportsGroupsThatDoNotFitInTrash(String kind) {
         replica.limitTrash(4 << 20);
 
-        Outcome outcome = replica.run(deletion(kind));
+        Outcome outcome = replica.run(deleteCommand(kind));
 
         Trash trash = replica.view().history().trash();
         assertThat(trash.bytes()).isBetween(4_000_000L, 4L << 20);
-        assertThat(Hint.NotRestorable.in(outcome))
+        assertThat(Hint.NotRestorable.countIn(outcome))
                 .isEqualTo(GROUPS - trash.byKey().size());
     }
 
     @Test
-    void aLargeDeletionCountsTheGroupsThatALaterOneLeavesNoRoomFor() {
+    void reportsUnrestorableGroupsWhenLaterDeletionsFillTrash() {
         List<GroupingKey> others =
                 IntStream.range(0, 300).mapToObj(i -> key("other" + i)).toList();
-        replica.store(groups(others.size(), others::get, names("n", 12)));
+        replica.applyAll(groupPushes(others.size(), others::get, gaugeFamilies("n", 12)));
         replica.limitTrash(9 << 20);
-        Outcome.Unfinished begun = (Outcome.Unfinished)
-                replica.entry(List.of(deletion("matchers"))).get(0);
+        Outcome.Unfinished unfinished = (Outcome.Unfinished)
+                replica.applyEntry(List.of(deleteCommand("matchers"))).get(0);
         others.forEach(key -> replica.run(new Command.Delete(key)));
 
-        Outcome outcome = replica.run(new Command.Resume(begun.id()));
+        Outcome outcome = replica.run(new Command.Resume(unfinished.id()));
 
         int restorable = replica.view().history().trash().byKey().size() - others.size();
-        assertThat(Hint.NotRestorable.in(outcome)).isPositive().isEqualTo(GROUPS - restorable);
+        assertThat(Hint.NotRestorable.countIn(outcome)).isPositive().isEqualTo(GROUPS - restorable);
     }
 
     @Test
-    void aDeletionOfAThousandGroupsTakesEffectAtOnce() {
-        GroupSelector some = Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
+    void deletesThousandGroupsInSingleLogEntry() {
+        GroupSelector selector = Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
 
-        assertThat(replica.entry(List.of(Command.DeleteMatching.seenAt(
-                        replica.view().position().sequence(), some, OptionalLong.of(1000)))))
+        assertThat(replica.applyEntry(List.of(Command.DeleteMatching.asOfSequence(
+                        replica.view().position().sequence(), selector, OptionalLong.of(1000)))))
                 .containsExactly(new Outcome.Accepted(1000, Optional.empty()));
     }
 
     @Test
-    void aDeletionRemovesOnlyTheGroupsThatWereCounted() {
+    void deletionSkipsGroupsCreatedAfterCountCheck() {
         Command counted =
-                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS));
+                Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS));
         Command outdated =
-                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS + 1));
+                Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS + 1));
         replica.run(put(keyOf(GROUPS)));
 
         assertThat(replica.run(outdated)).isEqualTo(new Outcome.UnexpectedCount(GROUPS));
@@ -134,28 +134,28 @@ class BacklogTest {
     }
 
     @Test
-    void theLeaderCompletesADeletionWhoseNodeHasStopped() {
-        Outcome.Unfinished begun =
-                (Outcome.Unfinished) replica.entry(List.of(new Command.Wipe())).get(0);
+    void leaderCompletesDeletionAfterProposingNodeStops() {
+        Outcome.Unfinished unfinished =
+                (Outcome.Unfinished) replica.applyEntry(List.of(new Command.Wipe())).get(0);
         replica.restart();
 
-        replica.workOffBacklog();
+        replica.drainBacklog();
 
         assertThat(storedKeys()).isEmpty();
-        assertThat(replica.run(new Command.Resume(begun.id())))
+        assertThat(replica.run(new Command.Resume(unfinished.id())))
                 .as("the answer for a node that was only slow")
                 .isEqualTo(new Outcome.Accepted(GROUPS, Optional.empty()));
     }
 
     @Test
-    void aDeletionKeepsTheRightsWithWhichItBegan() {
+    void deletionKeepsInitialPermissionsWhenRulesChange() {
         replica.run(TestRules.set("access: [{user: ann, match: '{run=~\".*[0-7]\"}', may: [delete]}]"));
-        Command request = new Command.Request(deletion("matchers"), List.of("ann"), Optional.empty());
-        assertThat(replica.entry(List.of(request)).get(0)).isInstanceOf(Outcome.Unfinished.class);
+        Command request = new Command.Request(deleteCommand("matchers"), List.of("ann"), Optional.empty());
+        assertThat(replica.applyEntry(List.of(request)).get(0)).isInstanceOf(Outcome.Unfinished.class);
 
         replica.run(TestRules.set("rules: []"));
         replica.restart();
-        replica.workOffBacklog();
+        replica.drainBacklog();
 
         assertThat(storedKeys())
                 .hasSize(GROUPS / 5)
@@ -164,22 +164,22 @@ class BacklogTest {
 
     @Tag("long")
     @Test
-    void aDeletionWaitsWhileTooManyOthersAreUnderWay() {
-        replica.store(groups(9000, i -> key("ci", "more", "m" + i), names("n", 12)));
+    void defersDeletionWhileTooManyAreInProgress() {
+        replica.applyAll(groupPushes(9000, i -> key("ci", "more", "m" + i), gaugeFamilies("n", 12)));
         for (int i = 0; i < Backlog.DELETIONS_MAX; i++) {
-            replica.entry(List.of(new Command.Wipe()));
+            replica.applyEntry(List.of(new Command.Wipe()));
         }
         int before = replica.view().byKey().size();
 
-        assertThat(replica.entry(List.of(new Command.Wipe()))).containsExactly(new Outcome.Deferred());
+        assertThat(replica.applyEntry(List.of(new Command.Wipe()))).containsExactly(new Outcome.Deferred());
         assertThat(replica.view().byKey().size()).isEqualTo(before).isPositive();
     }
 
     @Test
-    void aFailureAfterTheFirstStepIsNotReportedAsHavingNoEffect() {
+    void appendFailureMidDeletionReportsUnknownOutcome() {
         for (String kind : List.of("keys", "wipe")) {
             CompletableFuture<Outcome> outcome = MultiEntryCommandRunner.run(
-                    deletion(kind),
+                    deleteCommand(kind),
                     replica::append,
                     later -> CompletableFuture.failedFuture(new NotAppendedException("there is no leader")));
 
@@ -192,10 +192,10 @@ class BacklogTest {
     }
 
     @Test
-    void aDenialAfterTheFirstStepSaysWhatWasDone() {
+    void permissionDenialMidDeletionReportsPartialProgress() {
         Command.SetRules denying = TestRules.set("access: [{user: ann, may: [scrape]}]");
 
-        Outcome outcome = MultiEntryCommandRunner.run(deletion("keys"), replica::append, later -> {
+        Outcome outcome = MultiEntryCommandRunner.run(deleteCommand("keys"), replica::append, later -> {
                     replica.run(denying);
                     return replica.append(new Command.Request(later, List.of("ann"), Optional.empty()));
                 })
@@ -206,7 +206,7 @@ class BacklogTest {
     }
 
     @Test
-    void aFullDiskEmptiesALargeTrashInSteps() {
+    void zeroTrashLimitEmptiesLargeTrashIncrementally() {
         replica.run(new Command.Wipe());
         replica.run(put(key("other")));
         replica.limitTrash(0);
@@ -214,29 +214,29 @@ class BacklogTest {
         replica.run(new Command.Delete(key("other")));
         assertThat(replica.view().history().trash().bytes()).isPositive();
         replica.restart();
-        replica.workOffBacklog();
+        replica.drainBacklog();
 
         assertThat(replica.view().history().isEmpty()).isTrue();
         assertThat(replica.view().backlog().isEmpty()).isTrue();
     }
 
     @Test
-    void newRulesCountTheGroupsThatChangeMeanwhile() {
+    void usageOfNewRulesIncludesConcurrentGroupChanges() {
         Command.SetRules rules = TestRules.set(IntStream.range(0, 60)
                 .mapToObj(i -> "- {match: '{run=~\".*" + i % 10 + "\"}', max_series: 1000000}\n")
                 .collect(Collectors.joining("", "rules:\n", "")));
         Random random = new Random(1);
         List<Outcome> competing = new ArrayList<>();
-        replica.betweenSteps(step -> {
+        replica.runBetweenEntries(step -> {
             assertThat(replica.view().rules().version())
                     .as("the old rules apply")
                     .isZero();
             assertThat(replica.run(put(key("ci", "run", "x".repeat(5000)))).toString())
                     .contains("the grouping key has");
-            competing.addAll(replica.entry(List.of(TestRules.set("rules: []"))));
+            competing.addAll(replica.applyEntry(List.of(TestRules.set("rules: []"))));
             for (int i = 0; i < 50; i++) {
                 GroupingKey key = keyOf(random.nextInt(GROUPS + 100));
-                replica.entry(List.of(random.nextBoolean() ? new Command.Delete(key) : put(key, gauge("n0", i + 1))));
+                replica.applyEntry(List.of(random.nextBoolean() ? new Command.Delete(key) : put(key, gauge("n0", i + 1))));
             }
         });
 
@@ -245,27 +245,27 @@ class BacklogTest {
         assertThat(competing).hasSizeGreaterThan(3).containsOnly(new Outcome.Deferred());
         assertThat(replica.view().rules().document()).isEqualTo(rules.rules());
         assertThat(replica.view().rules())
-                .isEqualTo(Views.restored(replica.view()).rules());
+                .isEqualTo(TestStateViews.rebuild(replica.view()).rules());
     }
 
     @Test
-    void ofTwoEditsOfTheSameRulesOnlyTheFirstIsApplied() {
+    void rejectsRulesEditBasedOnOutdatedVersion() {
         Command.SetRules first = new Command.SetRules(
                 TestRules.set("rules: [{match: '{}', expire_after: 1h}]").rules(), OptionalLong.of(0));
         Command.SetRules second =
                 new Command.SetRules(TestRules.set("rules: []").rules(), OptionalLong.of(0));
 
-        assertThat(replica.entry(List.of(first, second, first)))
-                .containsExactly(Outcome.ACCEPTED, new Outcome.Outdated(), Outcome.ACCEPTED);
+        assertThat(replica.applyEntry(List.of(first, second, first)))
+                .containsExactly(Outcome.ACCEPTED, new Outcome.RulesOutdated(), Outcome.ACCEPTED);
         assertThat(replica.view().rules().document()).isEqualTo(first.rules());
         assertThat(replica.run(new Command.SetRules(second.rules(), OptionalLong.of(1))))
                 .isEqualTo(Outcome.ACCEPTED);
     }
 
-    private Command deletion(String kind) {
+    private Command deleteCommand(String kind) {
         return switch (kind) {
             case "matchers" ->
-                Command.DeleteMatching.seenAt(replica.view().position().sequence(), CI, OptionalLong.empty());
+                Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), CI, OptionalLong.empty());
             case "keys" -> new Command.DeleteGroups(allKeys());
             default -> new Command.Wipe();
         };

@@ -10,7 +10,7 @@ import static dev.quorumgate.state.command.Hint.BackupEffect.TOTALS_KEPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.Seeds;
-import dev.quorumgate.admin.cli.importing.BackupCommands;
+import dev.quorumgate.admin.cli.importing.BackupImportCommands;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -26,7 +26,7 @@ import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
 import dev.quorumgate.storage.rocks.StoreLoader;
@@ -61,8 +61,8 @@ class BackupImportTest {
     private final List<Outcome> refusals = new ArrayList<>();
 
     @Test
-    void addsOnceToATotalThatBeganAgain() throws Exception {
-        cluster.rule("aggregate: true");
+    void addsBackupOnceToTotalRecreatedAfterWipe() throws Exception {
+        cluster.setRule("aggregate: true");
         StateView older = post("rows_total 60");
         StateView backup = post("rows_total 40;level 1");
         for (int round = 0; round < 2; round++) {
@@ -70,16 +70,16 @@ class BackupImportTest {
             StateView after = post("rows_total 5;level 2");
 
             assertThat(importAll(backup)).contains(ADDED);
-            for (StateView again : List.of(backup, older, after)) {
-                assertThat(importAll(again)).contains(TOTALS_KEPT).doesNotContain(ADDED, STORED);
+            for (StateView reimported : List.of(backup, older, after)) {
+                assertThat(importAll(reimported)).contains(TOTALS_KEPT).doesNotContain(ADDED, STORED);
             }
             assertThat(cluster.samples()).containsExactly("level 2", "rows_total 105");
         }
     }
 
     @Test
-    void leavesATotalThatWasNeverLostOrCameBackFromTheTrash() throws Exception {
-        cluster.rule("aggregate: true");
+    void keepsTotalThatIsIntactOrRestoredFromTrash() throws Exception {
+        cluster.setRule("aggregate: true");
         StateView backup = post("rows_total 100");
         post("rows_total 5");
         assertThat(importAll(backup)).containsExactly(TOTALS_KEPT);
@@ -91,8 +91,8 @@ class BackupImportTest {
     }
 
     @Test
-    void leavesATotalThatGrewWhileTheTimeStoodStill() throws Exception {
-        cluster.rule("aggregate: true");
+    void keepsTotalIncrementedAtSameTimestampAsBackup() throws Exception {
+        cluster.setRule("aggregate: true");
         StateView backup = post("rows_total 100");
         replica.run(TotalsReplica.post(KEY, "rows_total 5"));
         assertThat(replica.view().position().timeNanos())
@@ -103,7 +103,7 @@ class BackupImportTest {
     }
 
     @Test
-    void refusesABackupThatIsAheadOfTheClock() throws Exception {
+    void rejectsBackupWithFutureTimestamp() throws Exception {
         StateView backup = post("a 1");
         wipe();
 
@@ -116,11 +116,11 @@ class BackupImportTest {
     }
 
     @Test
-    void anUndoAfterTheImportDoesNotCountASeriesTwice() throws Exception {
-        cluster.rule("aggregate: true");
+    void seriesRestoreAfterImportDoesNotDoubleCount() throws Exception {
+        cluster.setRule("aggregate: true");
         StateView backup = post("rows_total{t=\"a\"} 100;other 1");
         post("rows_total{t=\"b\"} 7");
-        long deletion = cluster.delete(KEY, "rows_total", "").deletion();
+        long deletion = cluster.delete(KEY, "rows_total", "").deletionId();
 
         importAll(backup);
         cluster.restore(KEY, deletion);
@@ -129,8 +129,8 @@ class BackupImportTest {
     }
 
     @Test
-    void combinesExtremesAndReportsSummedGauges() throws Exception {
-        cluster.rule("aggregate: true, gauges: {peak: max, queue: sum}");
+    void mergesMaxGaugesAndReportsSkippedSumGauges() throws Exception {
+        cluster.setRule("aggregate: true, gauges: {peak: max, queue: sum}");
         StateView backup = post("peak 9;queue 9");
         wipe();
         post("peak 1;queue 1");
@@ -140,7 +140,7 @@ class BackupImportTest {
     }
 
     @Test
-    void aPingSinceTheWipeKeepsNothingAway() throws Exception {
+    void importsMetricsAndRunsDespitePingAfterWipe() throws Exception {
         run(TestRules.put(KEY, "rows 7\n"));
         StateView backup = ping(3, "disk full");
         wipe();
@@ -151,12 +151,12 @@ class BackupImportTest {
         assertThat(cluster.samples()).contains("rows 7");
         PingHistory pings =
                 Objects.requireNonNull(replica.view().byKey().get(KEY)).runs().pings();
-        assertThat(pings.ended()).extracting(Run::value).containsExactly(3.0, 0.0);
+        assertThat(pings.finishedRuns()).extracting(Run::value).containsExactly(3.0, 0.0);
         assertThat(pings.output()).isEqualTo("disk full");
     }
 
     @Test
-    void theSettingsTheHostsAndThePaceComeBack() throws Exception {
+    void restoresPingSettingsHostsAndRunIntervals() throws Exception {
         JobSettings grace = new JobSettings(
                 false,
                 Optional.empty(),
@@ -174,14 +174,14 @@ class BackupImportTest {
 
         Group imported = Objects.requireNonNull(replica.view().byKey().get(KEY));
         assertThat(imported.runs().settings()).isEqualTo(grace);
-        assertThat(imported.runs().pings().ended()).extracting(Run::host).containsExactly("db-1", "");
-        assertThat(imported.pace()).isEqualTo(saved.pace()).isNotEqualTo(RunIntervals.NONE);
+        assertThat(imported.runs().pings().finishedRuns()).extracting(Run::host).containsExactly("db-1", "");
+        assertThat(imported.runIntervals()).isEqualTo(saved.runIntervals()).isNotEqualTo(RunIntervals.NONE);
         assertThat(importAll(backup)).isEmpty();
     }
 
     @Test
-    void anUndoOfTheGroupAfterTheImportCountsNothingTwice() throws Exception {
-        cluster.rule("aggregate: true, gauges: sum");
+    void groupRestoreAfterImportDoesNotDoubleCount() throws Exception {
+        cluster.setRule("aggregate: true, gauges: sum");
         StateView backup = post("rows_total 100;queue 9");
         post("other 1");
         wipe();
@@ -195,7 +195,7 @@ class BackupImportTest {
 
     @ParameterizedTest
     @CsvSource({"POST, a 2;b 1", "PUT, a 2"})
-    void anUndoKeepsWhatALaterPushHasReplaced(String method, String samples) {
+    void restoreFromTrashDoesNotOverwriteLaterPush(String method, String samples) {
         run(TestRules.put(KEY, "a 1\nb 1\n"));
         wipe();
         run(method.equals("PUT") ? TestRules.put(KEY, "a 2\n") : TotalsReplica.post(KEY, "a 2"));
@@ -206,12 +206,12 @@ class BackupImportTest {
     }
 
     @Test
-    void aTotalThatWasDeletedBeforeAndAfterItsImportComesBackOnce() throws Exception {
-        cluster.rule("aggregate: true");
+    void totalDeletedBeforeAndAfterImportIsRestoredOnce() throws Exception {
+        cluster.setRule("aggregate: true");
         StateView backup = post("rows_total 100;other 1");
         wipe();
         importAll(backup);
-        long deletion = cluster.delete(KEY, "rows_total", "").deletion();
+        long deletion = cluster.delete(KEY, "rows_total", "").deletionId();
 
         run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
         cluster.restore(KEY, deletion);
@@ -220,10 +220,10 @@ class BackupImportTest {
     }
 
     @Test
-    void aPostAfterTheExpiryOfAPutReplacesOnlyItsMetrics() {
-        cluster.rule("expire_after: 5s");
+    void restoreMergesExpiredGroupWithLaterPost() {
+        cluster.setRule("expire_after: 5s");
         run(TestRules.put(KEY, "a 1\nb 1\n"));
-        cluster.pass(8);
+        cluster.advanceSeconds(8);
         assertThat(cluster.samples()).isEmpty();
         post("b 2");
 
@@ -233,7 +233,7 @@ class BackupImportTest {
     }
 
     @Test
-    void aLaterPostReplacesOnlyItsMetrics() throws Exception {
+    void importsOnlyMetricsNotReplacedByLaterPost() throws Exception {
         StateView backup = post("a 1;b 1");
         wipe();
         post("a 2");
@@ -243,7 +243,7 @@ class BackupImportTest {
     }
 
     @Test
-    void theLatestPutWinsInAnyOrder() throws Exception {
+    void latestPutWinsRegardlessOfImportOrder() throws Exception {
         StateView older = run(TestRules.put(KEY, "a 1\nb 1\n"));
         StateView newer = run(TestRules.put(KEY, "a 2\n"));
         wipe();
@@ -255,23 +255,23 @@ class BackupImportTest {
     }
 
     @Test
-    void anImportedGroupGetsItsWholeLifetime() throws Exception {
-        cluster.rule("expire_after: 20s");
+    void importedGroupGetsFullTtl() throws Exception {
+        cluster.setRule("expire_after: 20s");
         StateView backup = post("a 1");
-        cluster.pass(30);
+        cluster.advanceSeconds(30);
         assertThat(cluster.samples()).isEmpty();
 
         importAll(backup);
-        cluster.pass(15);
+        cluster.advanceSeconds(15);
         assertThat(cluster.samples()).containsExactly("a 1");
-        cluster.pass(15);
+        cluster.advanceSeconds(15);
         assertThat(cluster.samples()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLargeGroupComesBackInParts(boolean isSum) throws Exception {
-        cluster.rule("aggregate: " + isSum);
+    void importsLargeGroupInChunks(boolean isAggregated) throws Exception {
+        cluster.setRule("aggregate: " + isAggregated);
         StateView backup = post(IntStream.range(0, 7000)
                 .mapToObj(i -> "rows_total{i=\"" + i + "\"} " + i)
                 .collect(Collectors.joining(";")));
@@ -289,49 +289,49 @@ class BackupImportTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void anyStateComesBackIntoAnEmptyCluster(long seed) throws Exception {
-        StateView backup = after(new MixedLog(seed, false), StateView.EMPTY, LogFormat.NEWEST);
-        replica.pass(Duration.ofDays(30_000));
+    void importIntoEmptyClusterReproducesRandomGroups(long seed) throws Exception {
+        StateView backup = applyRandomEntries(new RandomMixedLog(seed, false), StateView.EMPTY, LogFormat.NEWEST);
+        replica.advanceTime(Duration.ofDays(30_000));
 
         importAll(backup);
 
         assertThat(refusals).isEmpty();
-        assertThat(contents(replica.view())).isEqualTo(contents(backup));
+        assertThat(comparableGroups(replica.view())).isEqualTo(comparableGroups(backup));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aRepeatedImportChangesNoStateOfAnyMix(long seed) throws Exception {
-        MixedLog log = new MixedLog(seed, false);
-        StateView backup = after(log, StateView.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
-        replica.continueWith(after(log, backup, LogFormat.NEWEST));
-        replica.pass(Duration.ofDays(30_000));
+    void repeatedImportOfRandomStateChangesNoSample(long seed) throws Exception {
+        RandomMixedLog log = new RandomMixedLog(seed, false);
+        StateView backup = applyRandomEntries(log, StateView.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
+        replica.setView(applyRandomEntries(log, backup, LogFormat.NEWEST));
+        replica.advanceTime(Duration.ofDays(30_000));
         importAll(backup);
-        Map<String, Double> once = Samples.scraped(replica.view(), new ScrapeCache(0));
+        Map<String, Double> firstScrape = Samples.fromScrape(replica.view(), new ScrapeCache(0));
 
         importAll(backup);
 
-        assertThat(Samples.scraped(replica.view(), new ScrapeCache(0))).containsAllEntriesOf(once);
+        assertThat(Samples.fromScrape(replica.view(), new ScrapeCache(0))).containsAllEntriesOf(firstScrape);
     }
 
     @Test
-    void importsTheBackupOfTheFirstVersion() throws Exception {
+    void importsBackupFromFirstRelease() throws Exception {
         List<Group> groups = new ArrayList<>();
-        BackupFile.Outline outline =
+        BackupFile.NonGroupContent outline =
                 BackupFile.readGroups(Path.of("src/test/resources/formats/v0.1/backup.qgb"), groups::add);
-        replica.pass(Duration.ofDays(30_000));
+        replica.advanceTime(Duration.ofDays(30_000));
 
         importAll(groups, outline.manifest().position().timeNanos());
 
-        assertThat(contents(replica.view()))
+        assertThat(comparableGroups(replica.view()))
                 .isNotEmpty()
-                .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
+                .isEqualTo(groups.stream().map(BackupImportTest::comparableFields).toList());
     }
 
     /** Reads snapshots instead of backup files, because a backup contains a snapshot's records unchanged. */
     @ParameterizedTest
     @ValueSource(strings = {"v0.1-log4", "v0.1-log5", "v0.1-log6", "v0.1-log7"})
-    void importsTheRecordsOfEarlierVersions(String version, @TempDir Path temp) throws Exception {
+    void importsStoreRecordsFromEarlierReleases(String version, @TempDir Path temp) throws Exception {
         String archive = "src/test/resources/formats/" + version + "/data.tar.gz";
         assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", temp.toString())
                         .start()
@@ -344,32 +344,32 @@ class BackupImportTest {
                     .orElseThrow();
         }
         List<Group> groups = new ArrayList<>();
-        replica.pass(Duration.ofDays(30_000));
+        replica.advanceTime(Duration.ofDays(30_000));
 
         try (ReadOnlyStore store = ReadOnlyStore.open(snapshot, snapshot)) {
-            ReadOnlyStore.About about = store.about();
-            StoreLoader.readGroups(version, about.clusterId(), store, groups::add);
-            importAll(groups, about.position().timeNanos());
+            ReadOnlyStore.Metadata metadata = store.readMetadata();
+            StoreLoader.readGroups(version, metadata.clusterId(), store, groups::add);
+            importAll(groups, metadata.position().timeNanos());
         }
 
-        assertThat(contents(replica.view()))
+        assertThat(comparableGroups(replica.view()))
                 .isNotEmpty()
-                .isEqualTo(groups.stream().map(BackupImportTest::content).toList());
+                .isEqualTo(groups.stream().map(BackupImportTest::comparableFields).toList());
     }
 
-    private static StateView after(MixedLog log, StateView start, int format) {
+    private static StateView applyRandomEntries(RandomMixedLog log, StateView start, int format) {
         StateView view = start;
         for (int i = 0; i < 80; i++) {
-            view = CommandExecutor.apply(view, log.next(view, format)).next();
+            view = CommandExecutor.apply(view, log.nextBatch(view, format)).next();
         }
         return view;
     }
 
-    private static List<List<Object>> contents(StateView view) {
-        return groupsOf(view).stream().map(BackupImportTest::content).toList();
+    private static List<List<Object>> comparableGroups(StateView view) {
+        return groupsOf(view).stream().map(BackupImportTest::comparableFields).toList();
     }
 
-    private static List<Object> content(Group group) {
+    private static List<Object> comparableFields(Group group) {
         return List.of(
                 group.key(),
                 group.pushTimeNanos(),
@@ -377,9 +377,9 @@ class BackupImportTest {
                 group.isExpired(),
                 group.hasExports(),
                 group.isRenamed(),
-                group.runs().pings().ended(),
+                group.runs().pings().finishedRuns(),
                 group.runs().pushes(),
-                group.families().all().stream().map(GroupFamily::family).toList());
+                group.families().toList().stream().map(GroupFamily::family).toList());
     }
 
     private static List<Group> groupsOf(StateView view) {
@@ -395,8 +395,8 @@ class BackupImportTest {
     private Set<Hint.BackupEffect> importAll(List<Group> groups, long savedAtNanos) throws Exception {
         Set<Hint.BackupEffect> effects = EnumSet.noneOf(Hint.BackupEffect.class);
         for (Group group : groups) {
-            for (Command part : BackupCommands.of(group, savedAtNanos)) {
-                Outcome outcome = OutcomeCodec.decode(OutcomeCodec.encode(List.of(replica.run(part))))
+            for (Command command : BackupImportCommands.of(group, savedAtNanos)) {
+                Outcome outcome = OutcomeCodec.decode(OutcomeCodec.encode(List.of(replica.run(command))))
                         .get(0);
                 if (outcome instanceof Outcome.Accepted accepted) {
                     effects.addAll(((Hint.FromBackup) accepted.hint().orElseThrow()).effects());
@@ -405,7 +405,7 @@ class BackupImportTest {
                 }
             }
         }
-        assertThat(Views.derived(Views.restored(replica.view()))).isEqualTo(Views.derived(replica.view()));
+        assertThat(TestStateViews.derivedState(TestStateViews.rebuild(replica.view()))).isEqualTo(TestStateViews.derivedState(replica.view()));
         return effects;
     }
 
@@ -433,7 +433,7 @@ class BackupImportTest {
     }
 
     private StateView run(Command command) {
-        replica.pass(Duration.ofSeconds(1));
+        replica.advanceTime(Duration.ofSeconds(1));
         assertThat(replica.run(command)).isNotInstanceOf(Outcome.Rejected.class);
         return replica.view();
     }

@@ -16,23 +16,23 @@ import org.junit.jupiter.api.Test;
  * names the rejected metric.
  */
 class CollidingExportsTest {
-    private static final ExportMetricsServiceRequest BOTH = TestExports.ofProcess(
+    private static final ExportMetricsServiceRequest COLLIDING_EXPORT = TestExports.ofProcess(
             "p",
             TestExports.gauge("batch.count", 7),
-            TestExports.histogram("batch", TestExports.DELTA, TestExports.buckets(List.of(1.0), List.of(1, 2))));
+            TestExports.histogram("batch", TestExports.DELTA, TestExports.histogramPoint(List.of(1.0), List.of(1, 2))));
     private static final String COUNT = "batch_count{instance=\"\",job=\"etl\"}";
 
     private final ExportReplica node = new ExportReplica(1 << 20);
 
     @Test
-    void theHistogramIsStoredAndTheGaugeIsRefused() throws IOException {
-        RefusedPoints refused = node.export(BOTH).refused();
+    void storesHistogramAndRejectsCollidingGauge() throws IOException {
+        RefusedPoints refused = node.export(COLLIDING_EXPORT).refusedPoints();
 
         assertThat(refused.count()).isOne();
-        assertThat(refused.text())
+        assertThat(refused.formatMessage())
                 .contains("\"batch_count\" collides with previously collected histogram named \"batch\"");
-        assertThat(node.latest().withheldCount()).isZero();
-        assertThat(Samples.scraped(node.latest(), new ScrapeCache(0))).containsEntry(COUNT, 2.0);
+        assertThat(node.latestView().withheldCount()).isZero();
+        assertThat(Samples.fromScrape(node.latestView(), new ScrapeCache(0))).containsEntry(COUNT, 2.0);
     }
 
     /**
@@ -40,14 +40,14 @@ class CollidingExportsTest {
      * for name collisions.
      */
     @Test
-    void anUntypedMetricThatWasThereBeforeKeepsItsName() throws IOException {
+    void rejectsHistogramCollidingWithStoredUntypedMetric() throws IOException {
         node.replica.run(TestRules.put(TestPushes.key("etl"), "batch_count 1\n"));
 
-        RefusedPoints refused = node.export(BOTH).refused();
+        RefusedPoints refused = node.export(COLLIDING_EXPORT).refusedPoints();
 
         assertThat(refused.count()).isOne();
-        assertThat(refused.text())
+        assertThat(refused.formatMessage())
                 .contains("\"batch\" collides with previously collected metric named \"batch_count\"");
-        assertThat(Samples.scraped(node.latest(), new ScrapeCache(0))).containsEntry(COUNT, 7.0);
+        assertThat(Samples.fromScrape(node.latestView(), new ScrapeCache(0))).containsEntry(COUNT, 7.0);
     }
 }

@@ -20,21 +20,21 @@ import org.junit.jupiter.params.provider.MethodSource;
  * first, but may use outdated rules.
  */
 class CommandPermissionsTest {
-    private static final GroupingKey OWN = TestPushes.key("etl");
-    private static final GroupingKey FOREIGN = TestPushes.key("payroll");
+    private static final GroupingKey TEAM_KEY = TestPushes.key("etl");
+    private static final GroupingKey OTHER_TEAM = TestPushes.key("payroll");
     private static final StoreLimits LIMITS = StoreLimits.UNLIMITED;
 
-    static Stream<Command> foreignWrites() {
-        Command.Push push = (Command.Push) TestPushes.put(FOREIGN);
-        Command.Push permitted = (Command.Push) TestPushes.put(OWN);
+    static Stream<Command> writesToOtherTeam() {
+        Command.Push push = (Command.Push) TestPushes.put(OTHER_TEAM);
+        Command.Push permitted = (Command.Push) TestPushes.put(TEAM_KEY);
         return Stream.of(
                 push,
                 new Command.PushGroups(List.of(permitted, push, permitted)),
-                TestPushes.failure(FOREIGN, "invalid"),
-                new Command.NoteRefusal(FOREIGN, "invalid", ""),
-                new Command.Ping(FOREIGN, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", true, LIMITS, ""),
+                TestPushes.failure(OTHER_TEAM, "invalid"),
+                new Command.RecordRefusal(OTHER_TEAM, "invalid", ""),
+                new Command.Ping(OTHER_TEAM, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", true, LIMITS, ""),
                 new Command.Export(
-                        FOREIGN,
+                        OTHER_TEAM,
                         List.of(),
                         Optional.empty(),
                         List.of(),
@@ -45,14 +45,14 @@ class CommandPermissionsTest {
                         LIMITS,
                         1000,
                         ""),
-                new Command.Delete(FOREIGN),
-                new Command.ChangeSeries(FOREIGN, Command.SeriesAction.DELETE, List.of(), OptionalLong.empty(), false),
-                new Command.RestoreSeries(FOREIGN, 1, true, LIMITS));
+                new Command.Delete(OTHER_TEAM),
+                new Command.ChangeSeries(OTHER_TEAM, Command.SeriesAction.DELETE, List.of(), OptionalLong.empty(), false),
+                new Command.RestoreSeries(OTHER_TEAM, 1, true, LIMITS));
     }
 
     @ParameterizedTest
-    @MethodSource("foreignWrites")
-    void deniesATeamAdmin(Command command) {
+    @MethodSource("writesToOtherTeam")
+    void deniesTeamAdminWritesToAnotherTeamsGroup(Command command) {
         TestReplica replica = new TestReplica();
         replica.run(TestRules.set("access: [{user: etl, match: '{job=\"etl\"}', may: admin}]"));
 

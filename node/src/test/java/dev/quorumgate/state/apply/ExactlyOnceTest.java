@@ -11,7 +11,7 @@ import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,37 +28,37 @@ class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
 
-    private StateView view = CommandExecutor.tried(
+    private StateView view = CommandExecutor.dryRun(
                     StateView.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
             .next();
 
     @Test
-    void aBatchThatIsSentAgainAfterARestartGetsItsFirstOutcomes() {
+    void batchRetriedAfterRestartReturnsOriginalOutcomes() {
         Command[] batch = {new Command.Delete(KEY), ADD, TestPushes.failure(KEY, "because")};
-        List<Outcome> first = send("n1", 1, batch);
-        send("n2", 1, ADD);
-        view = Views.restored(view);
+        List<Outcome> first = applyBatch("n1", 1, batch);
+        applyBatch("n2", 1, ADD);
+        view = TestStateViews.rebuild(view);
 
-        assertThat(send("n1", 1, batch)).isEqualTo(first);
+        assertThat(applyBatch("n1", 1, batch)).isEqualTo(first);
         assertThat(total()).isEqualTo(2);
     }
 
     @Test
-    void aBatchThatIsTooOldToRecognizeIsNotApplied() {
+    void skipsBatchOlderThanDeduplicationWindow() {
         for (int call = 1; call <= AppliedBatches.CALLS_MAX + 1; call++) {
-            send("n1", 2L * call, ADD);
+            applyBatch("n1", 2L * call, ADD);
         }
 
-        assertThat(send("n1", 2, ADD)).containsExactly(new Outcome.Forgotten());
-        assertThat(send("n1", 9, ADD)).as("overtaken, but new").containsExactly(Outcome.ACCEPTED);
+        assertThat(applyBatch("n1", 2, ADD)).containsExactly(new Outcome.RetryTooLate());
+        assertThat(applyBatch("n1", 9, ADD)).as("overtaken, but new").containsExactly(Outcome.ACCEPTED);
         assertThat(total()).isEqualTo(AppliedBatches.CALLS_MAX + 2);
     }
 
     @Test
-    void forgetsTheProposerThatWasSilentLongest() {
+    void evictsLeastRecentlyActiveProposer() {
         for (int i = 0; i < AppliedBatches.PROPOSERS_MAX; i++) {
-            send("busy", i, ADD);
-            send("n" + i, 1, ADD);
+            applyBatch("busy", i, ADD);
+            applyBatch("n" + i, 1, ADD);
         }
 
         assertThat(view.history().batches().proposers().size()).isEqualTo(AppliedBatches.PROPOSERS_MAX);
@@ -66,7 +66,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void keepsAKeyForADay() {
+    void retainsIdempotencyKeyForOneDay() {
         long day = IdempotencyKeys.RETENTION.toNanos();
         List<Double> totals = new ArrayList<>();
         for (long time : new long[] {1, day, day + 2}) {
@@ -84,19 +84,19 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void keepsOnlyTheLatestKeys() {
+    void evictsOldestIdempotencyKeyAtCapacity() {
         IdempotencyKeys keys = IdempotencyKeys.EMPTY;
         for (int i = 0; i <= IdempotencyKeys.KEYS_MAX; i++) {
-            keys = keys.with(new IdempotencyKeys.Use(new UUID(0, i), 0, i, i));
-            keys = keys.hasExcess(i, Long.MAX_VALUE) ? keys.withoutOldest() : keys;
+            keys = keys.with(new IdempotencyKeys.AcceptedRequest(new UUID(0, i), 0, i, i));
+            keys = keys.needsEviction(i, Long.MAX_VALUE) ? keys.withoutOldest() : keys;
         }
 
         assertThat(keys.byId().firstKey()).isEqualTo(new UUID(0, 1));
-        assertThat(keys.window(300_001, Long.MAX_VALUE)).isEqualTo(Duration.ofNanos(300_000));
+        assertThat(keys.deduplicationWindow(300_001, Long.MAX_VALUE)).isEqualTo(Duration.ofNanos(300_000));
     }
 
-    private List<Outcome> send(String sender, long call, Command... commands) {
-        StateTransition step = CommandExecutor.apply(
+    private List<Outcome> applyBatch(String proposer, long call, Command... commands) {
+        StateTransition transition = CommandExecutor.apply(
                 view,
                 new Batch(
                         view.position().appliedIndex() + 1,
@@ -105,13 +105,13 @@ class ExactlyOnceTest {
                         LogFormat.RULES,
                         OptionalLong.empty(),
                         TableQuota.UNLIMITED,
-                        List.of(new Batch.Origin(sender, call, commands.length))));
-        view = step.next();
-        return step.outcomes();
+                        List.of(new Batch.Origin(proposer, call, commands.length))));
+        view = transition.next();
+        return transition.outcomes();
     }
 
     private double total() {
-        return NaiveRules.series(List.of(view.family(KEY, "c").orElseThrow().family()))
+        return NaiveRules.counterValues(List.of(view.family(KEY, "c").orElseThrow().family()))
                 .values()
                 .iterator()
                 .next();

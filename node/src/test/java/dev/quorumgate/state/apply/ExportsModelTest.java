@@ -3,10 +3,10 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
@@ -24,7 +24,7 @@ import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.HistogramDataPoint;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
@@ -57,69 +57,69 @@ class ExportsModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void theTotalsAreThoseOfANaiveModel(int seed) {
-        boolean isTight = seed % 2 == 1;
-        RandomExports exports = new RandomExports(seed, isTight);
+    void totalsMatchReferenceModel(int seed) {
+        boolean isMemoryTight = seed % 2 == 1;
+        RandomExports exports = new RandomExports(seed, isMemoryTight);
         for (int i = 0; i < 300; i++) {
-            exports.step();
+            exports.runRandomAction();
             exports.assertTotals();
         }
 
-        assertThat(exports.forgottenPoints > 0).isEqualTo(isTight);
+        assertThat(exports.forgottenPoints > 0).isEqualTo(isMemoryTight);
         assertThat(exports.undosAfterAnExport).isPositive();
         StateView replayed = StateView.EMPTY;
         for (Batch batch : exports.node.replica.log()) {
             replayed = CommandExecutor.apply(replayed, batch).next();
         }
-        assertThat(Views.dump(replayed)).isEqualTo(Views.dump(exports.node.latest()));
+        assertThat(TestStateViews.dump(replayed)).isEqualTo(TestStateViews.dump(exports.node.latestView()));
     }
 
     @Test
-    void aFloodOfOneJobStaysWithinTheRoomAndDisplacesOnlyItsOwnSenders() {
+    void busyJobStaysWithinMemoryLimitAndEvictsOnlyItsSenders() {
         long start = now();
-        node.export(export("quiet", "q", start, now(), 5));
-        node.export(export("busy", "b", start, now(), 5));
+        node.export(exportRequest("quiet", "q", start, now(), 5));
+        node.export(exportRequest("busy", "b", start, now(), 5));
 
-        flood("busy");
+        floodWithSenders("busy");
 
-        assertThat(node.latest().history().senders().bytes()).isBetween(19_000L, 20_000L);
-        assertThat(node.export(export("quiet", "q", start, now(), 7)).forgotten())
+        assertThat(node.latestView().history().senders().bytes()).isBetween(19_000L, 20_000L);
+        assertThat(node.export(exportRequest("quiet", "q", start, now(), 7)).evictedSenderPoints())
                 .isZero();
         assertThat(total("quiet")).isEqualTo(7);
-        assertThat(node.export(export("busy", "b", start, now(), 7)).forgotten())
+        assertThat(node.export(exportRequest("busy", "b", start, now(), 7)).evictedSenderPoints())
                 .isOne();
-        node.export(export("busy", "b", start, now(), 10));
+        node.export(exportRequest("busy", "b", start, now(), 10));
         assertThat(total("busy")).isEqualTo(5 + processes + 3);
     }
 
     @Test
-    void aSenderThatWasSilentForAnHourMakesRoomFirst() {
+    void senderInactiveForAnHourIsEvictedFirst() {
         long start = now();
-        node.export(export("quiet", "q", start, now(), 5));
-        node.replica.pass(Duration.ofMinutes(61));
+        node.export(exportRequest("quiet", "q", start, now(), 5));
+        node.replica.advanceTime(Duration.ofMinutes(61));
 
-        flood("busy");
+        floodWithSenders("busy");
 
-        assertThat(node.export(export("quiet", "q", start, now(), 7)).refused().text())
+        assertThat(node.export(exportRequest("quiet", "q", start, now(), 7)).refusedPoints().formatMessage())
                 .contains("--otlp.sender-memory");
         assertThat(total("quiet")).isEqualTo(5);
     }
 
     @Test
-    void aClockThatIsAheadNeitherCountsTwiceNorStopsOtherSenders() {
+    void senderClockSkewNeitherDoubleCountsNorBlocksOtherSenders() {
         long ahead = Duration.ofDays(400).toNanos();
         long start = now();
-        node.export(export("a", "fast", start + ahead, now() + ahead, 5));
+        node.export(exportRequest("a", "fast", start + ahead, now() + ahead, 5));
 
-        flood("a");
-        node.export(export("a", "fast", start + ahead, now() + ahead, 6));
+        floodWithSenders("a");
+        node.export(exportRequest("a", "fast", start + ahead, now() + ahead, 6));
 
         assertThat(total("a")).isEqualTo(5 + processes);
     }
 
     @Test
-    void aLargeExportIsStoredInEntriesOfBoundedWorkAndItsRetryAddsNothing() {
-        ExportReplica roomy = new ExportReplica(16 << 20);
+    void storesLargeExportWithinWorkLimitAndIgnoresRetry() {
+        ExportReplica largeNode = new ExportReplica(16 << 20);
         List<Double> bounds = IntStream.range(0, 15).mapToObj(i -> (double) i).toList();
         ExportMetricsServiceRequest large = ofProcess(
                 "a",
@@ -133,19 +133,19 @@ class ExportsModelTest {
                         "h",
                         DELTA,
                         IntStream.range(0, 2000)
-                                .mapToObj(i -> buckets(bounds, List.of(3)).addAllAttributes(attributes("i=" + i)))
+                                .mapToObj(i -> histogramPoint(bounds, List.of(3)).addAllAttributes(attributes("i=" + i)))
                                 .toArray(HistogramDataPoint.Builder[]::new)));
 
-        assertThat(roomy.export(large).refused()).isEqualTo(RefusedPoints.NONE);
-        assertThat(roomy.export(large).refused()).isEqualTo(RefusedPoints.NONE);
+        assertThat(largeNode.export(large).refusedPoints()).isEqualTo(RefusedPoints.NONE);
+        assertThat(largeNode.export(large).refusedPoints()).isEqualTo(RefusedPoints.NONE);
 
-        assertThat(roomy.latest().seriesCount()).isEqualTo(14_002);
-        assertThat(roomy.total("etl", "c_total").getCounter().getValue()).isOne();
-        assertThat(roomy.total("etl", "h").getHistogram().getSampleCount()).isOne();
+        assertThat(largeNode.latestView().seriesCount()).isEqualTo(14_002);
+        assertThat(largeNode.total("etl", "c_total").getCounter().getValue()).isOne();
+        assertThat(largeNode.total("etl", "h").getHistogram().getSampleCount()).isOne();
     }
 
     @Test
-    void manyRefusedMetricsLeaveEnoughWorkForAGoodOne() {
+    void storesValidMetricDespiteManyRejectedMetrics() {
         node.replica.run(TestRules.put(
                 GroupingKey.ofJob("other"),
                 IntStream.range(0, 990)
@@ -157,13 +157,13 @@ class ExportsModelTest {
         ExportResult result =
                 node.export(ofProcess("a", metrics.toArray(io.opentelemetry.proto.metrics.v1.Metric.Builder[]::new)));
 
-        assertThat(result.refused().count()).isEqualTo(990);
+        assertThat(result.refusedPoints().count()).isEqualTo(990);
         assertThat(total("etl")).isEqualTo(4);
     }
 
     @Test
-    void aFewBadSeriesAmongManyAreFoundOneByOne() {
-        IntFunction<HistogramDataPoint.Builder> series = i -> buckets(List.of(2.0), List.of(1))
+    void rejectsOnlyInvalidSeriesOfLargeExport() {
+        IntFunction<HistogramDataPoint.Builder> series = i -> histogramPoint(List.of(2.0), List.of(1))
                 .setSum(i < 0 ? 1e300 : 1)
                 .addAllAttributes(attributes("i=" + Math.abs(i)));
         node.export(ofProcess(
@@ -182,11 +182,11 @@ class ExportsModelTest {
                         DELTA,
                         IntStream.range(0, 1000).mapToObj(series).toArray(HistogramDataPoint.Builder[]::new))));
 
-        assertThat(result.refused().count()).isEqualTo(20);
+        assertThat(result.refusedPoints().count()).isEqualTo(20);
     }
 
     @Test
-    void instrumentsThatDifferOnlyInTheirDescriptionsAddUp() {
+    void aggregatesInstrumentsThatDifferOnlyInDescription() {
         node.export(ofProcess(
                 "a",
                 counter("c", CUMULATIVE, 5).setDescription("one"),
@@ -196,7 +196,7 @@ class ExportsModelTest {
     }
 
     @Test
-    void aLaterPartOfAnExportDoesNotEndItsFailure() {
+    void laterChunkOfExportDoesNotClearJobFailure() {
         node.replica.run(TestRules.set("rules: [{match: '{}', failed_when: 'errors_total > 0'}]"));
 
         node.export(ofProcess(
@@ -209,13 +209,13 @@ class ExportsModelTest {
                                 .mapToObj(i -> point(1, "i=" + i))
                                 .toArray(NumberDataPoint.Builder[]::new))));
 
-        assertThat(JobProblems.of(node.latest(), Instant.EPOCH).failing()).hasSize(1);
+        assertThat(JobProblems.of(node.latestView(), Instant.EPOCH).failing()).hasSize(1);
     }
 
     @Test
-    void theTotalOfManyFineHistogramsLowersItsResolution() {
+    void downscalesNativeHistogramTotalWithTooManyBuckets() {
         for (int i = 1; i <= 600; i++) {
-            node.export(ofProcess("p" + i, exponential("e", DELTA, exponentialBuckets(List.of(i * i)))));
+            node.export(ofProcess("p" + i, exponentialHistogram("e", DELTA, exponentialPoint(List.of(i * i)))));
         }
 
         Histogram total = node.total("etl", "e").getHistogram();
@@ -223,25 +223,25 @@ class ExportsModelTest {
         assertThat(total.getPositiveDeltaCount()).isBetween(160, 320);
     }
 
-    private void flood(String job) {
+    private void floodWithSenders(String job) {
         for (; processes < 300; processes++) {
-            node.replica.pass(Duration.ofSeconds(2));
-            assertThat(node.export(export(job, "p" + processes, now() - SECOND, now(), 1))
-                            .forgotten())
+            node.replica.advanceTime(Duration.ofSeconds(2));
+            assertThat(node.export(exportRequest(job, "p" + processes, now() - SECOND, now(), 1))
+                            .evictedSenderPoints())
                     .isZero();
         }
     }
 
     private long now() {
-        node.replica.entry(List.of());
-        return node.latest().position().timeNanos();
+        node.replica.applyEntry(List.of());
+        return node.latestView().position().timeNanos();
     }
 
     private double total(String job) {
         return node.total(job, "c_total").getCounter().getValue();
     }
 
-    private static ExportMetricsServiceRequest export(String job, String instance, long start, long time, int value) {
+    private static ExportMetricsServiceRequest exportRequest(String job, String instance, long start, long time, int value) {
         return request(resource(
                 "telemetry.sdk.name=any service.name=" + job + " service.instance.id=" + instance,
                 counter(

@@ -26,95 +26,95 @@ class ImportedPushTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final long NOW = 1_000_000;
 
-    private StateView groups = StateView.EMPTY;
+    private StateView view = StateView.EMPTY;
 
     @Test
-    void keepsTheTimesOfPushes() {
-        assertThat(apply(NOW, imported(5, 3))).isEqualTo(Outcome.ACCEPTED);
+    void preservesPushAndFailureTimes() {
+        assertThat(apply(NOW, importCommand(5, 3))).isEqualTo(Outcome.ACCEPTED);
 
-        Group group = group();
+        Group group = storedGroup();
         assertThat(group.pushTimeNanos()).isEqualTo(5);
         assertThat(group.failure().timeNanos()).isEqualTo(3);
-        assertThat(groups.position().timeNanos()).isEqualTo(NOW);
+        assertThat(view.position().timeNanos()).isEqualTo(NOW);
     }
 
     @Test
-    void keepsAGroupThatWasPushedLater() {
+    void doesNotOverwriteNewerLocalPush() {
         apply(10, TestPushes.put(KEY, TestPushes.family("here", MetricType.GAUGE, TestPushes.metric(1))));
 
-        Outcome outcome = apply(NOW, imported(9, 0));
+        Outcome outcome = apply(NOW, importCommand(9, 0));
 
         assertThat(outcome).isEqualTo(new Outcome.Accepted(0, Optional.of(new Hint.PushedSince())));
-        assertThat(group().familyNames()).containsExactly("here");
-        assertThat(apply(NOW, imported(10, 0))).isEqualTo(Outcome.ACCEPTED);
-        assertThat(group().familyNames()).containsExactly("there");
+        assertThat(storedGroup().familyNames()).containsExactly("here");
+        assertThat(apply(NOW, importCommand(10, 0))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(storedGroup().familyNames()).containsExactly("there");
     }
 
     @Test
-    void treatsAFutureTimeAsNow() {
-        apply(NOW, imported(NOW + 1, NOW + 1));
+    void clampsFutureTimestampsToCurrentTime() {
+        apply(NOW, importCommand(NOW + 1, NOW + 1));
 
-        assertThat(group().pushTimeNanos()).isEqualTo(NOW);
-        assertThat(group().failure().timeNanos()).isEqualTo(NOW);
+        assertThat(storedGroup().pushTimeNanos()).isEqualTo(NOW);
+        assertThat(storedGroup().failure().timeNanos()).isEqualTo(NOW);
     }
 
     @Test
-    void changesNothingTheSecondTime() {
-        apply(NOW, imported(5, 3));
-        long hash = groups.position().stateHash();
+    void identicalImportIsIdempotent() {
+        apply(NOW, importCommand(5, 3));
+        long hash = view.position().stateHash();
 
-        assertThat(apply(NOW, imported(5, 3))).isEqualTo(skipped(new Hint.Unchanged()));
-        assertThat(groups.position().stateHash()).isEqualTo(hash);
-        assertThat(apply(NOW, imported(5, 7))).isEqualTo(Outcome.ACCEPTED);
-        assertThat(group().failure().timeNanos()).isEqualTo(7);
-        assertThat(apply(NOW, imported(new Command.Times(5, 7), 2)))
+        assertThat(apply(NOW, importCommand(5, 3))).isEqualTo(skippedOutcome(new Hint.Unchanged()));
+        assertThat(view.position().stateHash()).isEqualTo(hash);
+        assertThat(apply(NOW, importCommand(5, 7))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(storedGroup().failure().timeNanos()).isEqualTo(7);
+        assertThat(apply(NOW, importCommand(new Command.ImportMetadata(5, 7), 2)))
                 .as("other values")
                 .isEqualTo(Outcome.ACCEPTED);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void leavesAGroupDeletedLongAfterTheTrashHasForgottenIt(boolean byWipe) {
+    void skipsDeletedGroupEvenAfterTrashIsPurged(boolean byWipe) {
         long later = Duration.ofDays(400).toNanos();
-        apply(NOW, imported(5, 0));
+        apply(NOW, importCommand(5, 0));
         apply(2 * NOW, byWipe ? new Command.Wipe() : new Command.Delete(KEY));
 
-        assertThat(apply(later, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(later, imported(2 * NOW - 1, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(groups.history().trash().byKey().isEmpty()).isTrue();
-        assertThat(groups.byKey().isEmpty()).isTrue();
-        assertThat(apply(later, imported(2 * NOW + 1, 0)))
+        assertThat(apply(later, importCommand(5, 0))).isEqualTo(skippedOutcome(new Hint.DeletedSince()));
+        assertThat(apply(later, importCommand(2 * NOW - 1, 0))).isEqualTo(skippedOutcome(new Hint.DeletedSince()));
+        assertThat(view.history().trash().byKey().isEmpty()).isTrue();
+        assertThat(view.byKey().isEmpty()).isTrue();
+        assertThat(apply(later, importCommand(2 * NOW + 1, 0)))
                 .as("pushed there after the deletion")
                 .isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void leavesAGroupDeletedThatWasNeverImported() {
+    void firstImportSkipsDeletedGroupByDefault() {
         apply(10, TestPushes.put(KEY, TestPushes.family("here", MetricType.GAUGE, TestPushes.metric(1))));
         apply(20, new Command.Delete(KEY));
 
-        assertThat(apply(NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(NOW, imported(new Command.Times(5, 0, true, false), 1)))
+        assertThat(apply(NOW, importCommand(5, 0))).isEqualTo(skippedOutcome(new Hint.DeletedSince()));
+        assertThat(apply(NOW, importCommand(new Command.ImportMetadata(5, 0, true, false), 1)))
                 .isEqualTo(Outcome.ACCEPTED);
-        assertThat(group().familyNames()).containsExactly("there");
+        assertThat(storedGroup().familyNames()).containsExactly("there");
     }
 
     @Test
-    void leavesAGroupExpired() throws Exception {
+    void skipsExpiredGroupByDefault() throws Exception {
         apply(NOW, new Command.SetRules(RulesParser.parse("rules: [{match: '{}', expire_after: 1s}]")));
-        apply(NOW, imported(5, 0));
-        for (int step = 0; step < 1000 && !group().isExpired(); step++) {
-            apply(2 * NOW, new Command.Expire(groups.rules().clock().nowNanos(), 1_000_000_000, List.of(KEY)));
+        apply(NOW, importCommand(5, 0));
+        for (int tick = 0; tick < 1000 && !storedGroup().isExpired(); tick++) {
+            apply(2 * NOW, new Command.Expire(view.rules().clock().nowNanos(), 1_000_000_000, List.of(KEY)));
         }
 
-        assertThat(apply(3 * NOW, imported(5, 0))).isEqualTo(skipped(new Hint.DeletedSince()));
-        assertThat(apply(3 * NOW, imported(new Command.Times(5, 0, true, false), 1)))
+        assertThat(apply(3 * NOW, importCommand(5, 0))).isEqualTo(skippedOutcome(new Hint.DeletedSince()));
+        assertThat(apply(3 * NOW, importCommand(new Command.ImportMetadata(5, 0, true, false), 1)))
                 .isEqualTo(Outcome.ACCEPTED);
-        assertThat(group().familyNames()).containsExactly("there");
+        assertThat(storedGroup().familyNames()).containsExactly("there");
     }
 
     @Test
-    void aRefusedImportLeavesNoGroup() {
+    void rejectedImportCreatesNoGroup() {
         apply(
                 10,
                 TestPushes.put(
@@ -122,44 +122,44 @@ class ImportedPushTest {
                         TestPushes.family(
                                 "there",
                                 MetricType.COUNTER,
-                                TestPushes.metric(1).as(MetricType.COUNTER))));
+                                TestPushes.metric(1).withType(MetricType.COUNTER))));
 
-        assertThat(apply(NOW, imported(5, 0))).isInstanceOf(Outcome.Rejected.class);
-        assertThat(groups.byKey().get(KEY)).isNull();
+        assertThat(apply(NOW, importCommand(5, 0))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(view.byKey().get(KEY)).isNull();
     }
 
     @Test
-    void entriesOfEarlierFormatsKeepTheirEffect() {
-        List<Command> commands = List.of(imported(5, 0), new Command.Delete(KEY), imported(5, 0), imported(5, 7));
+    void olderLogFormatDoesNotTrackImportedGroups() {
+        List<Command> commands = List.of(importCommand(5, 0), new Command.Delete(KEY), importCommand(5, 0), importCommand(5, 7));
 
-        groups = CommandExecutor.apply(groups, new Batch(0, NOW, commands, LogFormat.RULES, OptionalLong.of(1 << 20)))
+        view = CommandExecutor.apply(view, new Batch(0, NOW, commands, LogFormat.RULES, OptionalLong.of(1 << 20)))
                 .next();
 
-        assertThat(group().failure().timeNanos()).isZero();
-        assertThat(groups.history().imports().byKeyHash().isEmpty()).isTrue();
+        assertThat(storedGroup().failure().timeNanos()).isZero();
+        assertThat(view.history().imports().byKeyHash().isEmpty()).isTrue();
     }
 
-    private static Outcome skipped(Hint why) {
-        return new Outcome.Accepted(0, Optional.of(why));
+    private static Outcome skippedOutcome(Hint hint) {
+        return new Outcome.Accepted(0, Optional.of(hint));
     }
 
-    private Group group() {
-        return Objects.requireNonNull(groups.byKey().get(KEY));
+    private Group storedGroup() {
+        return Objects.requireNonNull(view.byKey().get(KEY));
     }
 
     private Outcome apply(long nanos, Command command) {
-        StateTransition step =
-                CommandExecutor.apply(groups, new Batch(groups.position().appliedIndex() + 1, nanos, List.of(command)));
-        groups = step.next();
-        return step.outcomes().get(0);
+        StateTransition transition =
+                CommandExecutor.apply(view, new Batch(view.position().appliedIndex() + 1, nanos, List.of(command)));
+        view = transition.next();
+        return transition.outcomes().get(0);
     }
 
-    private static Command imported(long pushedAtNanos, long failedAtNanos) {
-        return imported(new Command.Times(pushedAtNanos, failedAtNanos), 1);
+    private static Command importCommand(long pushedAtNanos, long failedAtNanos) {
+        return importCommand(new Command.ImportMetadata(pushedAtNanos, failedAtNanos), 1);
     }
 
-    private static Command imported(Command.Times times, int value) {
+    private static Command importCommand(Command.ImportMetadata times, int value) {
         Command command = TestPushes.put(KEY, TestPushes.family("there", MetricType.GAUGE, TestPushes.metric(value)));
-        return ((Command.Push) command).importedWith(times);
+        return ((Command.Push) command).asImport(times);
     }
 }

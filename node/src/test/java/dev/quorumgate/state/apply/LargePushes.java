@@ -17,11 +17,11 @@ public final class LargePushes {
     private LargePushes() {}
 
     /** Returns one push with a single gauge for each of {@code count} groups. */
-    public static List<Command> groups(int count, IntFunction<GroupingKey> key) {
-        return groups(count, key, gauge("m", 1));
+    public static List<Command> groupPushes(int count, IntFunction<GroupingKey> key) {
+        return groupPushes(count, key, gauge("m", 1));
     }
 
-    static List<Command> groups(int count, IntFunction<GroupingKey> key, PushedFamily... families) {
+    static List<Command> groupPushes(int count, IntFunction<GroupingKey> key, PushedFamily... families) {
         return IntStream.range(0, count)
                 .mapToObj(i -> TestPushes.put(key.apply(i), families))
                 .toList();
@@ -35,7 +35,7 @@ public final class LargePushes {
         return family(name, MetricType.GAUGE, series, label, gaugeValue());
     }
 
-    static PushedFamily[] names(String prefix, int count) {
+    static PushedFamily[] gaugeFamilies(String prefix, int count) {
         return IntStream.range(0, count).mapToObj(i -> gauge(prefix + i, 1)).toArray(PushedFamily[]::new);
     }
 

@@ -3,8 +3,8 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.state.apply.LargePushes.classicHistogram;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groups;
-import static dev.quorumgate.state.apply.LargePushes.names;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
+import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
 import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,93 +37,93 @@ class LargeRequestsTest {
     }
 
     @Test
-    void aThousandNewGroupsOfAHundredMetricsAreTaken() {
-        assertIsTakenAgain(together(groups(1000, i -> key("a", "instance", "i" + i), names("n", 100))));
+    void accepts1000NewGroupsWith100MetricsEach() {
+        assertRejectedOnlyInFormat7(multiGroupPush(groupPushes(1000, i -> key("a", "instance", "i" + i), gaugeFamilies("n", 100))));
 
         assertThat(replica.view().pushedSeriesCount()).isEqualTo(100_000);
     }
 
     @Test
-    void groupsThatDifferInTheirLabelNamesAreTaken() {
-        replica.run(put(key("a"), names("n", 40)));
+    void acceptsManyGroupsWithDifferentLabelNames() {
+        replica.run(put(key("a"), gaugeFamilies("n", 40)));
 
-        assertIsTakenAgain(together(
-                groups(1000, i -> key("a", "instance", "i" + i, "l" + i % 5, "v"), names("n", 40))));
+        assertRejectedOnlyInFormat7(multiGroupPush(
+                groupPushes(1000, i -> key("a", "instance", "i" + i, "l" + i % 5, "v"), gaugeFamilies("n", 40))));
     }
 
     @Test
-    void aThousandGroupsAreMatchedAgainstAHundredPatterns() {
-        replica.run(patterns());
+    void accepts1000GroupsWith100RegexRules() {
+        replica.run(regexRules());
 
-        assertIsTakenAgain(together(groups(1000, i -> key("a", "repo", "org/team" + i % 100 + "/project" + i))));
+        assertRejectedOnlyInFormat7(multiGroupPush(groupPushes(1000, i -> key("a", "repo", "org/team" + i % 100 + "/project" + i))));
     }
 
     @Test
-    void aGroupWithManyNamesIsTakenAndRestored() {
-        assertIsTakenAgain(put(key("a"), names("n", 50_001)));
+    void acceptsAndRestoresGroupWithManyMetricNames() {
+        assertRejectedOnlyInFormat7(put(key("a"), gaugeFamilies("n", 50_001)));
         replica.run(new Command.Delete(key("a")));
 
-        assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushRules.CHECKED)))
+        assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(1, 0, ""));
     }
 
     @Tag("long")
     @Test
-    void aPushIsComparedWithOneGroupForEachOfItsSeries() {
-        replica.store(groups(100_000, i -> key("a", "instance", "s" + i), gauge("f", 1)));
+    void acceptsPushThatNeedsDuplicateCheckForEverySeries() {
+        replica.applyAll(groupPushes(100_000, i -> key("a", "instance", "s" + i), gauge("f", 1)));
 
-        assertIsTakenAgain(put(key("a"), gauge("f", 100_000, "instance")));
+        assertRejectedOnlyInFormat7(put(key("a"), gauge("f", 100_000, "instance")));
     }
 
     @Test
-    void manyHistogramsAndCountersAreAddedUp() {
+    void aggregatesManyHistogramsAndCounters() {
         replica.run(AGGREGATE);
-        Command sums = put(key("a"), classicHistogram("h", 12_000, 12), counter("c", 20_000));
+        Command push = put(key("a"), classicHistogram("h", 12_000, 12), counter("c", 20_000));
 
-        assertIsTakenAgain(sums);
-        assertThat(replica.run(sums)).isEqualTo(Outcome.ACCEPTED);
+        assertRejectedOnlyInFormat7(push);
+        assertThat(replica.run(push)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void smallPushesThatReplaceLargeGroupsAreRefusedForThose() {
-        replica.store(groups(4, i -> key("a", "i", "i" + i), names("n", 16_000)));
+    void rejectsSmallRequestThatReplacesTooManyMetricNames() {
+        replica.applyAll(groupPushes(4, i -> key("a", "i", "i" + i), gaugeFamilies("n", 16_000)));
 
-        assertIsRefused(together(groups(4, i -> key("a", "i", "i" + i))), "replaces have too many metric names");
+        assertRejectedAsTooLarge(multiGroupPush(groupPushes(4, i -> key("a", "i", "i" + i))), "replaces have too many metric names");
     }
 
     @Test
-    void longLabelsAreRefusedForThePatterns() {
-        replica.run(patterns());
+    void rejectsLongLabelsTooExpensiveForRegexRules() {
+        replica.run(regexRules());
 
-        assertIsRefused(
-                together(groups(10, i -> key("a", "repo", "x".repeat(1000) + i))), "regular expressions in the rules");
+        assertRejectedAsTooLarge(
+                multiGroupPush(groupPushes(10, i -> key("a", "repo", "x".repeat(1000) + i))), "regular expressions in the rules");
     }
 
     @Test
-    void smallAdditionsToLargeHistogramsAreRefusedForTheTotals() {
-        replica.store(List.of(
+    void rejectsSmallIncrementsToVeryLargeHistogramTotals() {
+        replica.applyAll(List.of(
                 AGGREGATE,
                 put(key("a"), nativeHistogram("h", 80, 10_000)),
                 put(key("a"), nativeHistogram("i", 80, 10_000))));
 
-        assertIsRefused(
+        assertRejectedAsTooLarge(
                 put(key("a"), nativeHistogram("h", 80, 1), nativeHistogram("i", 80, 1)), "the totals that it adds to");
     }
 
-    private void assertIsTakenAgain(Command request) {
-        assertThat(Outcome.Rejected.in(replica.run(request)).map(Outcome.Rejected::cause))
+    private void assertRejectedOnlyInFormat7(Command request) {
+        assertThat(Outcome.Rejected.from(replica.run(request)).map(Outcome.Rejected::cause))
                 .as("in format 7")
                 .contains(Outcome.Cause.TOO_LARGE);
         replica.useFormat(LogFormat.NEWEST);
         assertThat(replica.run(request)).isEqualTo(Outcome.ACCEPTED);
     }
 
-    private void assertIsRefused(Command request, String cause) {
+    private void assertRejectedAsTooLarge(Command request, String cause) {
         replica.useFormat(LogFormat.NEWEST);
         assertThat(replica.run(request).toString()).contains("TOO_LARGE", cause);
     }
 
-    private static Command together(List<Command> pushes) {
+    private static Command multiGroupPush(List<Command> pushes) {
         return new Command.Request(
                 new Command.PushGroups(
                         pushes.stream().map(Command.Push.class::cast).toList()),
@@ -131,7 +131,7 @@ class LargeRequestsTest {
                 Optional.empty());
     }
 
-    private static Command patterns() {
+    private static Command regexRules() {
         return TestRules.set(IntStream.range(0, 100)
                 .mapToObj(i -> "- {match: '{repo=~\".*/team" + i + "/.*\"}', max_groups: 500}\n")
                 .collect(Collectors.joining("", "rules:\n", "")));

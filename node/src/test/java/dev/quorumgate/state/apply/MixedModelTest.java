@@ -17,7 +17,7 @@ import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that no mix of commands crashes a node, makes replicas diverge, or hides an acknowledged value.
  *
- * <p>Two replicas apply a {@link MixedLog}, and one of them is reloaded after each entry. {@code -Dmixed.seeds=N} runs
+ * <p>Two replicas apply a {@link RandomMixedLog}, and one of them is reloaded after each entry. {@code -Dmixed.seeds=N} runs
  * the seeds below N, and {@code -Dmixed.first=N} skips them.
  */
 class MixedModelTest {
@@ -54,10 +54,10 @@ class MixedModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void checkedCommandsKeepEachAcknowledgedValueInTheScrape(long seed, @TempDir Path directory) throws IOException {
-        MixedLog log = new MixedLog(seed, false);
+    void scrapeHasEveryAcknowledgedValueWithConsistencyCheck(long seed, @TempDir Path directory) throws IOException {
+        RandomMixedLog log = new RandomMixedLog(seed, false);
         for (int i = 0; i < ENTRIES; i++) {
-            Batch batch = sometimesTight(log.next(running, LogFormat.NEWEST));
+            Batch batch = withPeriodicSmallQuota(log.nextBatch(running, LogFormat.NEWEST));
             int last = batch.commands().size() - 1;
             StateView before = CommandExecutor.apply(
                             running,
@@ -70,18 +70,18 @@ class MixedModelTest {
                                     batch.quota(),
                                     List.of()))
                     .next();
-            Outcome outcome = applyToBoth(batch).get(last);
+            Outcome outcome = applyToBothReplicas(batch).get(last);
 
-            Map<String, Double> scrape = Samples.scraped(running, cache);
-            assertAllStoredValuesAreIn(scrape);
-            Map<String, Double> earlier = new HashMap<>(Samples.scraped(before, cache));
+            Map<String, Double> scrape = Samples.fromScrape(running, cache);
+            assertScrapeHasStoredValues(scrape);
+            Map<String, Double> earlier = new HashMap<>(Samples.fromScrape(before, cache));
             if (outcome instanceof Outcome.Restored) {
-                earlier.keySet().removeAll(replacedByNewerPushes(before));
+                earlier.keySet().removeAll(findReplacedSeries(before));
             }
-            new Effect(before.rules().document(), earlier, scrape)
-                    .assertIsThatOf(batch.commands().get(last), outcome);
+            new ScrapeDiff(before.rules().document(), earlier, scrape)
+                    .assertMatchesCommand(batch.commands().get(last), outcome);
         }
-        assertThat(Views.dump(throughStore(running, directory))).isEqualTo(Views.dump(running));
+        assertThat(TestStateViews.dump(saveAndReload(running, directory))).isEqualTo(TestStateViews.dump(running));
     }
 
     /**
@@ -90,56 +90,56 @@ class MixedModelTest {
      */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void uncheckedCommandsKeepTheReplicasEqualAndTheScrapeValid(long seed) throws IOException {
-        continueWith(new MixedLog(~seed, true), ENTRIES);
+    void replicasAgreeAndScrapeIsValidWithoutConsistencyCheck(long seed) throws IOException {
+        applyAndCompareScrapes(new RandomMixedLog(~seed, true), ENTRIES);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void anyStateOfFormat7IsSoundAfterTheUpgrade(long seed) throws IOException {
-        MixedLog log = new MixedLog(seed << 32, seed % 2 == 0);
+    void randomFormat7StateIsConsistentAfterUpgrade(long seed) throws IOException {
+        RandomMixedLog log = new RandomMixedLog(seed << 32, seed % 2 == 0);
         for (int i = 0; i < ENTRIES_BEFORE_UPGRADE; i++) {
-            running = i % 25 == 0 ? Views.restored(running) : running;
-            running = CommandExecutor.apply(running, log.next(running, LogFormat.BOUNDED_WORK))
+            running = i % 25 == 0 ? TestStateViews.rebuild(running) : running;
+            running = CommandExecutor.apply(running, log.nextBatch(running, LogFormat.BOUNDED_WORK))
                     .next();
         }
-        reloaded = Views.restored(running);
-        continueWith(log, ENTRIES / 5);
+        reloaded = TestStateViews.rebuild(running);
+        applyAndCompareScrapes(log, ENTRIES / 5);
     }
 
-    private void continueWith(MixedLog log, int entries) throws IOException {
+    private void applyAndCompareScrapes(RandomMixedLog log, int entries) throws IOException {
         for (int i = 0; i < entries; i++) {
-            applyToBoth(log.next(running, LogFormat.NEWEST));
-            assertThat(Samples.scraped(running, cache)).isEqualTo(Samples.scraped(reloaded, new ScrapeCache(0)));
+            applyToBothReplicas(log.nextBatch(running, LogFormat.NEWEST));
+            assertThat(Samples.fromScrape(running, cache)).isEqualTo(Samples.fromScrape(reloaded, new ScrapeCache(0)));
         }
     }
 
-    private List<Outcome> applyToBoth(Batch batch) {
-        StateTransition step = CommandExecutor.apply(running, batch);
-        StateTransition other = CommandExecutor.apply(reloaded, batch);
-        running = step.next();
-        reloaded = Views.restored(other.next());
+    private List<Outcome> applyToBothReplicas(Batch batch) {
+        StateTransition transition = CommandExecutor.apply(running, batch);
+        StateTransition reloadedTransition = CommandExecutor.apply(reloaded, batch);
+        running = transition.next();
+        reloaded = TestStateViews.rebuild(reloadedTransition.next());
 
-        assertThat(other.outcomes()).as("outcomes of %s", batch).isEqualTo(step.outcomes());
-        assertThat(other.steps()).as("steps of %s", batch).isEqualTo(step.steps());
-        assertThat(Views.derived(reloaded)).as("view after %s", batch).isEqualTo(Views.derived(running));
+        assertThat(reloadedTransition.outcomes()).as("outcomes of %s", batch).isEqualTo(transition.outcomes());
+        assertThat(reloadedTransition.steps()).as("steps of %s", batch).isEqualTo(transition.steps());
+        assertThat(TestStateViews.derivedState(reloaded)).as("view after %s", batch).isEqualTo(TestStateViews.derivedState(running));
         running.byKey()
-                .forEachEntry((key, group) -> group.families().all().forEach(held -> {
-                    for (MetricCursor series = held.family().cursor(); series.nextMetric(); ) {
+                .forEachEntry((key, group) -> group.families().toList().forEach(groupFamily -> {
+                    for (MetricCursor series = groupFamily.family().cursor(); series.nextMetric(); ) {
                         assertThat(series.labels().containsAll(key.labels()))
-                                .as("%s has the labels of %s after %s", held, key, batch)
+                                .as("%s has the labels of %s after %s", groupFamily, key, batch)
                                 .isTrue();
                     }
                 }));
-        return step.outcomes();
+        return transition.outcomes();
     }
 
-    private void assertAllStoredValuesAreIn(Map<String, Double> scrape) throws IOException {
+    private void assertScrapeHasStoredValues(Map<String, Double> scrape) throws IOException {
         List<GroupFamily> stored = new ArrayList<>();
         running.byKey()
-                .forEachEntry((key, group) -> stored.addAll(group.families().all()));
-        for (GroupFamily held : stored) {
-            Samples.of(held.family(), series -> series)
+                .forEachEntry((key, group) -> stored.addAll(group.families().toList()));
+        for (GroupFamily groupFamily : stored) {
+            Samples.of(groupFamily.family(), series -> series)
                     .forEach((series, value) -> assertThat(scrape.get(series))
                             .as("stored %s", series)
                             .isEqualTo(value));
@@ -150,92 +150,92 @@ class MixedModelTest {
      * Returns the series that a restore replaced with values from a newer push. This happens to old imported values,
      * unless they are totals.
      */
-    private Set<String> replacedByNewerPushes(StateView before) throws IOException {
+    private Set<String> findReplacedSeries(StateView before) throws IOException {
         List<GroupFamily> replaced = new ArrayList<>();
         before.byKey().forEachEntry((key, group) -> {
             if (!group.hasExports()
                     && before.rules().document().aggregationOf(key).isEmpty()) {
-                group.families().all().stream()
-                        .filter(held -> running.family(key, held.name())
-                                .filter(now -> now.pushedAtNanos() > held.pushedAtNanos())
+                group.families().toList().stream()
+                        .filter(groupFamily -> running.family(key, groupFamily.name())
+                                .filter(current -> current.pushedAtNanos() > groupFamily.pushedAtNanos())
                                 .isPresent())
                         .forEach(replaced::add);
             }
         });
         Set<String> series = new HashSet<>();
-        for (GroupFamily held : replaced) {
-            series.addAll(Samples.of(held.family(), name -> name).keySet());
+        for (GroupFamily groupFamily : replaced) {
+            series.addAll(Samples.of(groupFamily.family(), name -> name).keySet());
         }
         return series;
     }
 
-    private static StateView throughStore(StateView view, Path directory) throws IOException {
+    private static StateView saveAndReload(StateView view, Path directory) throws IOException {
         try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
             store.load();
             store.checkpoint(view, 1, directory.resolve("snapshot"));
         }
         try (GroupStore store = GroupStore.open(directory.resolve("snapshot"), "c")) {
-            return store.load().groups();
+            return store.load().view();
         }
     }
 
     /** The scraped samples before and after a command, with assertions on their difference. */
-    private record Effect(Rules rules, Map<String, Double> before, Map<String, Double> after) {
-        void assertIsThatOf(Command command, Outcome outcome) throws IOException {
+    private record ScrapeDiff(Rules rules, Map<String, Double> before, Map<String, Double> after) {
+        void assertMatchesCommand(Command command, Outcome outcome) throws IOException {
             if (command instanceof Command.Request request) {
-                assertIsThatOf(request.command(), outcome);
+                assertMatchesCommand(request.command(), outcome);
             } else if (command instanceof Command.KeyedPush keyed) {
-                assertIsThatOf(keyed.push(), outcome);
+                assertMatchesCommand(keyed.push(), outcome);
             } else if (outcome instanceof Outcome.Restored restored && restored.groups() > 0) {
-                assertNoTotalHasFallen();
+                assertNoTotalDecreased();
             } else if (!(outcome instanceof Outcome.Accepted
                             || outcome instanceof Outcome.Exported
                             || outcome instanceof Outcome.SeriesChanged)
-                    || Hint.isGiven(Hint.Repeated.class, outcome)) {
+                    || Hint.isPresentIn(Hint.Repeated.class, outcome)) {
                 assertUnchangedExcept(Set.of());
             } else if (command instanceof Command.Export export) {
                 assertExported(
                         export,
-                        outcome instanceof Outcome.Exported some
-                                ? some.refused().count()
+                        outcome instanceof Outcome.Exported exported
+                                ? exported.refused().count()
                                 : 0);
-            } else if (command instanceof Command.PushGroups several) {
+            } else if (command instanceof Command.PushGroups multiPush) {
                 assertPushed(
-                        several.pushes().get(several.pushes().size() - 1),
-                        several.pushes().size() == 1);
+                        multiPush.pushes().get(multiPush.pushes().size() - 1),
+                        multiPush.pushes().size() == 1);
             } else if (command instanceof Command.Push push
                     && (push.imported().isEmpty() || outcome.equals(Outcome.ACCEPTED))) {
                 assertPushed(push, true);
             }
         }
 
-        private void assertPushed(Command.Push push, boolean isAlone) throws IOException {
-            Optional<Aggregation> sum = rules.aggregationOf(push.key())
+        private void assertPushed(Command.Push push, boolean isOnlyPush) throws IOException {
+            Optional<Aggregation> aggregation = rules.aggregationOf(push.key())
                     .filter(any -> push.imported().isEmpty());
             for (MetricFamily family : push.families()) {
                 if (family.metricCount() == 0
-                        || (sum.isPresent() && family.name().endsWith("_created"))) {
+                        || (aggregation.isPresent() && family.name().endsWith("_created"))) {
                     continue;
                 }
-                boolean counts =
+                boolean isAdditive =
                         family.type() == MetricType.COUNTER || family.type().hasSumAndCount();
                 Samples.of(
                                 family,
-                                series -> sum.map(rule -> totalOf(series, rule)).orElse(series))
+                                series -> aggregation.map(rule -> aggregatedSeriesName(series, rule)).orElse(series))
                         .forEach((series, value) -> {
                             assertThat(after.get(series))
                                     .as("%s of %s", series, push)
                                     .isNotNull();
                             // A new bucket starts with the earlier observations below its bound.
                             boolean isNewBound = series.contains("_bucket") && !before.containsKey(series);
-                            if (sum.isEmpty() || (counts && isAlone && !isNewBound && !hasBegunAgain(series, value))) {
+                            if (aggregation.isEmpty() || (isAdditive && isOnlyPush && !isNewBound && !wasTotalReset(series, value))) {
                                 assertThat(after.get(series))
                                         .as("%s of %s", series, push)
-                                        .isEqualTo(value + (sum.isEmpty() ? 0 : before.getOrDefault(series, 0.0)));
+                                        .isEqualTo(value + (aggregation.isEmpty() ? 0 : before.getOrDefault(series, 0.0)));
                             }
                         });
             }
-            if (sum.isPresent() && isAlone) {
+            if (aggregation.isPresent() && isOnlyPush) {
                 assertThat(before.keySet().stream()
                                 .allMatch(series -> series.contains("_bucket") || after.containsKey(series)))
                         .as("%s keeps all series", push)
@@ -247,7 +247,7 @@ class MixedModelTest {
          * Returns whether a histogram total appears to have been reset, as happens when its native buckets are dropped.
          * {@code ChangingBucketsTest} covers the timing.
          */
-        private boolean hasBegunAgain(String series, double pushed) {
+        private boolean wasTotalReset(String series, double pushed) {
             return series.startsWith("batch") && Objects.equals(after.get(series), pushed);
         }
 
@@ -256,7 +256,7 @@ class MixedModelTest {
             Set<String> exported = new HashSet<>();
             long incomplete = 0;
             for (Command.Points metric : export.metrics()) {
-                Set<String> totals = Samples.of(metric.family(), series -> totalOf(series, rule))
+                Set<String> totals = Samples.of(metric.family(), series -> aggregatedSeriesName(series, rule))
                         .keySet();
                 incomplete +=
                         totals.stream().allMatch(series -> series.contains("_bucket") || after.containsKey(series))
@@ -273,7 +273,7 @@ class MixedModelTest {
         }
 
         /** Asserts that a restore decreased no total. {@code ExportsModelTest} checks the exact amounts. */
-        private void assertNoTotalHasFallen() {
+        private void assertNoTotalDecreased() {
             before.forEach((series, value) -> {
                 if (series.contains("_total") || series.contains("_count")) {
                     assertThat(after.get(series)).as("restored %s", series).isGreaterThanOrEqualTo(value);
@@ -291,14 +291,14 @@ class MixedModelTest {
             });
         }
 
-        private static String totalOf(String series, Aggregation rule) {
+        private static String aggregatedSeriesName(String series, Aggregation rule) {
             String total = series.replace("env=\"\",", "");
             total = rule.droppedLabels().contains("env") ? total.replace("env=\"x\",", "") : total;
             return rule.droppedLabels().contains("instance") ? total.replaceFirst("\"h\\d\"", "\"\"") : total;
         }
     }
 
-    private static Batch sometimesTight(Batch batch) {
+    private static Batch withPeriodicSmallQuota(Batch batch) {
         return new Batch(
                 batch.index(),
                 batch.proposedAtNanos(),

@@ -12,7 +12,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.Selectors;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A minimal reference model of the state machine, for logs in which every push is checked for consistency. Like the
  * Pushgateway, it compares each push with all stored metrics.
  */
-final class NaiveGateway implements Command.Cases<String> {
+final class NaiveGateway implements Command.Visitor<String> {
     private static final class NaiveGroup {
         final TreeMap<String, MetricFamily> families = new TreeMap<>();
         long pushTime;
@@ -41,17 +41,17 @@ final class NaiveGateway implements Command.Cases<String> {
         }
     }
 
-    private final boolean untypedFits;
+    private final boolean isUntypedCompatible;
     private Map<GroupingKey, NaiveGroup> groups = new TreeMap<>();
     private long time;
 
     /**
      * Creates an empty model.
      *
-     * @param untypedFits true if untyped families are compatible with counters and gauges
+     * @param isUntypedCompatible true if untyped families are compatible with counters and gauges
      */
-    NaiveGateway(boolean untypedFits) {
-        this.untypedFits = untypedFits;
+    NaiveGateway(boolean isUntypedCompatible) {
+        this.isUntypedCompatible = isUntypedCompatible;
     }
 
     /** Applies a batch and returns each command's outcome in the format of {@link #describe}. */
@@ -59,7 +59,7 @@ final class NaiveGateway implements Command.Cases<String> {
         time = Math.max(time, batch.proposedAtNanos());
         List<String> outcomes = new ArrayList<>();
         for (Command command : batch.commands()) {
-            outcomes.add(command.match(this));
+            outcomes.add(command.accept(this));
         }
         return outcomes;
     }
@@ -68,7 +68,7 @@ final class NaiveGateway implements Command.Cases<String> {
     static String describe(Outcome outcome) {
         if (outcome instanceof Outcome.Accepted accepted) {
             Hint hint = accepted.hint().orElse(null);
-            return "deleted " + accepted.deletedGroups() + (hint instanceof Hint.NoSuchGroup none ? " of " + none : "");
+            return "deleted " + accepted.deletedGroups() + (hint instanceof Hint.NoSuchGroup noSuchGroup ? " of " + noSuchGroup : "");
         }
         return outcome instanceof Outcome.Rejected rejected
                 ? "refused " + rejected.position() + " " + rejected.cause()
@@ -76,27 +76,27 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
-    public String push(Command.Push push) {
+    public String visitPush(Command.Push push) {
         Outcome.Cause refusal = tryPush(push);
-        return refusal == null ? "deleted 0" : refuse(push, 0, refusal);
+        return refusal == null ? "deleted 0" : reject(push, 0, refusal);
     }
 
     @Override
-    public String pushGroups(Command.PushGroups command) {
+    public String visitPushGroups(Command.PushGroups command) {
         Map<GroupingKey, NaiveGroup> before = groups;
         for (int i = 0; i < command.pushes().size(); i++) {
             Outcome.Cause refusal = tryPush(command.pushes().get(i));
             if (refusal != null) {
                 groups = before;
-                return refuse(command.pushes().get(i), i, refusal);
+                return reject(command.pushes().get(i), i, refusal);
             }
         }
         return "deleted 0";
     }
 
-    private String refuse(Command.Push push, int position, Outcome.Cause cause) {
+    private String reject(Command.Push push, int position, Outcome.Cause cause) {
         if (cause != Outcome.Cause.LIMIT) {
-            recordFailure(new Command.RecordFailure(push.key(), "", push.limits(), ""));
+            visitRecordFailure(new Command.RecordFailure(push.key(), "", push.limits(), ""));
         }
         return "refused " + position + " " + cause;
     }
@@ -114,7 +114,7 @@ final class NaiveGateway implements Command.Cases<String> {
             }
         }
         group.pushTime = time;
-        if (exceeds(next, push.limits())) {
+        if (exceedsLimits(next, push.limits())) {
             return Outcome.Cause.LIMIT;
         }
         if (push.checked() && !isConsistent(next)) {
@@ -125,7 +125,7 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
-    public String recordFailure(Command.RecordFailure failure) {
+    public String visitRecordFailure(Command.RecordFailure failure) {
         Map<GroupingKey, NaiveGroup> next = copy();
         next.computeIfAbsent(failure.key(), any -> new NaiveGroup()).failureTime = time;
         boolean mayBeNew = failure.limits().equals(StoreLimits.UNLIMITED);
@@ -136,42 +136,42 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
-    public String resume(Command.Resume resume) {
+    public String visitResume(Command.Resume resume) {
         throw new UnsupportedOperationException("these logs are too small for a backlog");
     }
 
     @Override
-    public String noteRefusal(Command.NoteRefusal refusal) {
+    public String visitRecordRefusal(Command.RecordRefusal refusal) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public String ping(Command.Ping ping) {
+    public String visitPing(Command.Ping ping) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public String export(Command.Export export) {
+    public String visitExport(Command.Export export) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public String delete(Command.Delete delete) {
+    public String visitDelete(Command.Delete delete) {
         if (groups.remove(delete.key()) != null) {
             return "deleted 1";
         }
-        long ofJob = groups.keySet().stream()
+        long jobGroupCount = groups.keySet().stream()
                 .filter(key -> key.job().equals(delete.key().job()))
                 .count();
-        return "deleted 0 of " + new Hint.NoSuchGroup((int) ofJob);
+        return "deleted 0 of " + new Hint.NoSuchGroup((int) jobGroupCount);
     }
 
     @Override
-    public String deleteMatching(Command.DeleteMatching delete) {
+    public String visitDeleteMatching(Command.DeleteMatching delete) {
         List<GroupingKey> matching = groups.keySet().stream()
                 .filter(key -> Selectors.matches(delete.selector(), key))
                 .toList();
-        if (Selectors.steps(delete.selector(), groups.keySet()) > delete.stepsMax()) {
+        if (Selectors.expectedMatchCost(delete.selector(), groups.keySet()) > delete.stepsMax()) {
             return "refused 0 LIMIT";
         }
         if (delete.expectedCount().orElse(matching.size()) != matching.size()) {
@@ -182,18 +182,18 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
-    public String wipe(Command.Wipe wipe) {
+    public String visitWipe(Command.Wipe wipe) {
         int count = groups.size();
         groups.clear();
         return "deleted " + count;
     }
 
-    private boolean exceeds(Map<GroupingKey, NaiveGroup> next, StoreLimits limits) {
+    private boolean exceedsLimits(Map<GroupingKey, NaiveGroup> next, StoreLimits limits) {
         boolean groupsGrow = next.size() > groups.size() && next.size() > limits.groups();
-        return groupsGrow || (seriesOf(next) > seriesOf(groups) && seriesOf(next) > limits.series());
+        return groupsGrow || (countSeries(next) > countSeries(groups) && countSeries(next) > limits.series());
     }
 
-    private static long seriesOf(Map<GroupingKey, NaiveGroup> groups) {
+    private static long countSeries(Map<GroupingKey, NaiveGroup> groups) {
         return allFamilies(groups).values().stream()
                 .flatMap(List::stream)
                 .mapToLong(MetricFamily::metricCount)
@@ -201,7 +201,7 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     /**
-     * Returns the series in the format of {@link Views#exposedSeries}, including each group's push time and failure
+     * Returns the series in the format of {@link TestStateViews#exposedSeries}, including each group's push time and failure
      * time gauges.
      */
     List<String> exposedSeries() {
@@ -221,23 +221,23 @@ final class NaiveGateway implements Command.Cases<String> {
         return series;
     }
 
-    List<String> times() {
+    List<String> pushAndFailureTimes() {
         List<String> times = new ArrayList<>();
         groups.forEach((key, group) -> times.add(key + " " + group.pushTime + " " + group.failureTime));
         return times;
     }
 
     private boolean isConsistent(Map<GroupingKey, NaiveGroup> groups) {
-        Map<String, List<MetricFamily>> all = allFamilies(groups);
+        Map<String, List<MetricFamily>> familiesByName = allFamilies(groups);
         Map<String, MetricType> types = new HashMap<>();
-        for (Map.Entry<String, List<MetricFamily>> each : all.entrySet()) {
+        for (Map.Entry<String, List<MetricFamily>> entry : familiesByName.entrySet()) {
             Set<List<Label>> series = new HashSet<>();
-            for (MetricFamily family : each.getValue()) {
-                MetricType known = types.getOrDefault(each.getKey(), family.type());
-                if (untypedFits ? !known.fits(family.type()) : known != family.type()) {
+            for (MetricFamily family : entry.getValue()) {
+                MetricType earlierType = types.getOrDefault(entry.getKey(), family.type());
+                if (isUntypedCompatible ? !earlierType.isCompatibleWith(family.type()) : earlierType != family.type()) {
                     return false;
                 }
-                types.put(each.getKey(), known == MetricType.UNTYPED ? family.type() : known);
+                types.put(entry.getKey(), earlierType == MetricType.UNTYPED ? family.type() : earlierType);
                 for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {
                     if (!series.add(metric.labels())) {
                         return false;
@@ -245,14 +245,14 @@ final class NaiveGateway implements Command.Cases<String> {
                 }
             }
         }
-        for (Map.Entry<String, MetricType> each : types.entrySet()) {
-            String name = each.getKey();
-            boolean buckets = each.getValue() == MetricType.HISTOGRAM || each.getValue() == MetricType.GAUGE_HISTOGRAM;
-            if ((buckets || each.getValue() == MetricType.SUMMARY)
+        for (Map.Entry<String, MetricType> entry : types.entrySet()) {
+            String name = entry.getKey();
+            boolean hasBuckets = entry.getValue() == MetricType.HISTOGRAM || entry.getValue() == MetricType.GAUGE_HISTOGRAM;
+            if ((hasBuckets || entry.getValue() == MetricType.SUMMARY)
                     && (types.containsKey(name + "_sum") || types.containsKey(name + "_count"))) {
                 return false;
             }
-            if (buckets && types.containsKey(name + "_bucket")) {
+            if (hasBuckets && types.containsKey(name + "_bucket")) {
                 return false;
             }
         }
@@ -260,16 +260,16 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     private static Map<String, List<MetricFamily>> allFamilies(Map<GroupingKey, NaiveGroup> groups) {
-        TreeMap<String, List<MetricFamily>> all = new TreeMap<>();
+        TreeMap<String, List<MetricFamily>> familiesByName = new TreeMap<>();
         groups.forEach((key, group) -> {
             for (MetricFamily family : List.of(
-                    TimeFamilies.pushTime(key, group.pushTime), TimeFamilies.failureTime(key, group.failureTime))) {
-                all.computeIfAbsent(family.name(), any -> new ArrayList<>()).add(family);
+                    TimeFamilies.pushTimeGauge(key, group.pushTime), TimeFamilies.failureTimeGauge(key, group.failureTime))) {
+                familiesByName.computeIfAbsent(family.name(), any -> new ArrayList<>()).add(family);
             }
             group.families.forEach((name, family) ->
-                    all.computeIfAbsent(name, any -> new ArrayList<>()).add(family));
+                    familiesByName.computeIfAbsent(name, any -> new ArrayList<>()).add(family));
         });
-        return all;
+        return familiesByName;
     }
 
     private Map<GroupingKey, NaiveGroup> copy() {
@@ -279,42 +279,42 @@ final class NaiveGateway implements Command.Cases<String> {
     }
 
     @Override
-    public String deleteGroups(Command.DeleteGroups command) {
+    public String visitDeleteGroups(Command.DeleteGroups command) {
         throw new UnsupportedOperationException("TrashTest checks this command");
     }
 
     @Override
-    public String restore(Command.Restore command) {
+    public String visitRestore(Command.Restore command) {
         throw new UnsupportedOperationException("TrashTest checks this command");
     }
 
     @Override
-    public String setRules(Command.SetRules command) {
+    public String visitSetRules(Command.SetRules command) {
         throw new UnsupportedOperationException("RulesModelTest checks this command");
     }
 
     @Override
-    public String changeSeries(Command.ChangeSeries change) {
+    public String visitChangeSeries(Command.ChangeSeries change) {
         throw new UnsupportedOperationException("TotalsModelTest has the model for series");
     }
 
     @Override
-    public String restoreSeries(Command.RestoreSeries restore) {
+    public String visitRestoreSeries(Command.RestoreSeries restore) {
         throw new UnsupportedOperationException("TotalsModelTest has the model for series");
     }
 
     @Override
-    public String keyedPush(Command.KeyedPush keyed) {
-        return push(keyed.push());
+    public String visitKeyedPush(Command.KeyedPush keyed) {
+        return visitPush(keyed.push());
     }
 
     @Override
-    public String expire(Command.Expire command) {
+    public String visitExpire(Command.Expire command) {
         throw new UnsupportedOperationException("RulesModelTest checks this command");
     }
 
     @Override
-    public String request(Command.Request command) {
+    public String visitRequest(Command.Request command) {
         throw new UnsupportedOperationException("RulesModelTest checks this command");
     }
 }

@@ -32,14 +32,14 @@ import java.util.stream.Stream;
 final class NaiveRules {
     private static final long STEP = TimeUnit.SECONDS.toNanos(1);
 
-    private record Stored(Map<String, Double> series, long pushTime, long age, boolean isExpired) {
-        Stored aged(long nanos) {
-            return new Stored(series, pushTime, nanos, isExpired);
+    private record StoredGroup(Map<String, Double> series, long pushTime, long age, boolean isExpired) {
+        StoredGroup withAge(long nanos) {
+            return new StoredGroup(series, pushTime, nanos, isExpired);
         }
     }
 
-    private final Map<GroupingKey, Stored> groups = new TreeMap<>();
-    private final Map<GroupingKey, Stored> trash = new TreeMap<>();
+    private final Map<GroupingKey, StoredGroup> groups = new TreeMap<>();
+    private final Map<GroupingKey, StoredGroup> trash = new TreeMap<>();
     private final Map<String, Map<String, Double>> usedKeys = new HashMap<>();
     private Rules rules = Rules.NONE;
     private long time;
@@ -51,44 +51,44 @@ final class NaiveRules {
         if (command instanceof Command.SetRules change) {
             if (rules.shortestExpiry().isEmpty()) {
                 groups.replaceAll((key, group) ->
-                        group.aged(group.isExpired ? 0 : Math.max(time, clockNanos + 1) - group.pushTime));
+                        group.withAge(group.isExpired ? 0 : Math.max(time, clockNanos + 1) - group.pushTime));
             }
             rules = change.rules();
             return "ok";
         }
         if (command instanceof Command.Expire expire) {
             long step = expire.clockNanos() == clockNanos ? Math.min(STEP, expire.elapsedNanos()) : 0;
-            groups.replaceAll((key, group) -> group.aged(group.age + step));
+            groups.replaceAll((key, group) -> group.withAge(group.age + step));
             expire.keys().stream().distinct().forEach(this::expire);
             return "ok";
         }
         return command instanceof Command.Request request
-                ? act(request.command(), request.userNames().get(0), request.idempotencyKey())
-                : act(command, "", Optional.empty());
+                ? applyAsUser(request.command(), request.userNames().get(0), request.idempotencyKey())
+                : applyAsUser(command, "", Optional.empty());
     }
 
-    private String act(Command command, String user, Optional<UUID> id) {
+    private String applyAsUser(Command command, String user, Optional<UUID> id) {
         if (command instanceof Command.Push push) {
-            return may(user, Permission.PUSH, push.key()) ? push(push, id) : "DENIED";
+            return hasPermission(user, Permission.PUSH, push.key()) ? push(push, id) : "DENIED";
         }
         if (command instanceof Command.Delete delete) {
-            return when(may(user, Permission.DELETE, delete.key()), () -> delete(delete.key()));
+            return runIfAllowed(hasPermission(user, Permission.DELETE, delete.key()), () -> delete(delete.key()));
         }
         if (command instanceof Command.Restore restore) {
-            return when(
-                    may(user, Permission.DELETE, restore.keys().get(0)),
+            return runIfAllowed(
+                    hasPermission(user, Permission.DELETE, restore.keys().get(0)),
                     () -> restore(restore.keys().get(0)));
         }
-        return when(
+        return runIfAllowed(
                 command instanceof Command.Wipe
-                        ? scopes(user, Permission.ADMIN).contains(GroupSelector.ALL)
-                        : !scopes(user, Permission.DELETE).isEmpty(),
+                        ? grantedSelectors(user, Permission.ADMIN).contains(GroupSelector.ALL)
+                        : !grantedSelectors(user, Permission.DELETE).isEmpty(),
                 () -> List.copyOf(groups.keySet()).stream()
-                        .filter(key -> may(user, Permission.DELETE, key))
+                        .filter(key -> hasPermission(user, Permission.DELETE, key))
                         .forEach(this::delete));
     }
 
-    private static String when(boolean isAllowed, Runnable action) {
+    private static String runIfAllowed(boolean isAllowed, Runnable action) {
         if (isAllowed) {
             action.run();
         }
@@ -96,38 +96,38 @@ final class NaiveRules {
     }
 
     private String push(Command.Push push, Optional<UUID> id) {
-        Map<String, Double> pushed = series(push.families());
+        Map<String, Double> pushed = counterValues(push.families());
         Map<String, Double> earlier = usedKeys.get(id + " " + push.key());
         if (earlier != null) {
             return earlier.equals(pushed) ? "ok" : "KEY_REUSED";
         }
-        boolean adds = matching(push.key())
+        boolean isAggregated = matchingRules(push.key())
                 .flatMap(rule -> rule.aggregation().stream())
                 .findFirst()
-                .filter(Aggregation::isOn)
+                .filter(Aggregation::isEnabled)
                 .isPresent();
         Map<String, Double> next = new TreeMap<>(pushed);
-        Stored old = groups.get(push.key());
-        if (adds && old != null) {
+        StoredGroup old = groups.get(push.key());
+        if (isAggregated && old != null) {
             old.series.forEach((labels, value) -> next.merge(labels, value, Double::sum));
         }
-        String result = store(push.key(), new Stored(next, time, -STEP, false));
-        if (adds && id.isPresent() && result.equals("ok")) {
+        String result = store(push.key(), new StoredGroup(next, time, -STEP, false));
+        if (isAggregated && id.isPresent() && result.equals("ok")) {
             usedKeys.put(id + " " + push.key(), pushed);
         }
         return result;
     }
 
-    private String store(GroupingKey key, Stored group) {
-        Map<GroupingKey, Stored> next = new TreeMap<>(groups);
+    private String store(GroupingKey key, StoredGroup group) {
+        Map<GroupingKey, StoredGroup> next = new TreeMap<>(groups);
         next.put(key, group);
         for (Rule rule : rules.list()) {
-            if (sizes(next, rule).sum()
-                    > Math.max(rule.limits().series(), sizes(groups, rule).sum())) {
+            if (seriesCounts(next, rule).sum()
+                    > Math.max(rule.limits().series(), seriesCounts(groups, rule).sum())) {
                 return group.series.size() > rule.limits().series() ? "TOO_LARGE" : "RULE_LIMIT";
             }
-            if (sizes(next, rule).count()
-                    > Math.max(rule.limits().groups(), sizes(groups, rule).count())) {
+            if (seriesCounts(next, rule).count()
+                    > Math.max(rule.limits().groups(), seriesCounts(groups, rule).count())) {
                 return "RULE_LIMIT";
             }
         }
@@ -135,59 +135,59 @@ final class NaiveRules {
         return "ok";
     }
 
-    private static IntStream sizes(Map<GroupingKey, Stored> all, Rule rule) {
-        return all.entrySet().stream()
+    private static IntStream seriesCounts(Map<GroupingKey, StoredGroup> candidates, Rule rule) {
+        return candidates.entrySet().stream()
                 .filter(each -> !each.getValue().isExpired && Selectors.matches(rule.selector(), each.getKey()))
                 .mapToInt(each -> each.getValue().series.size());
     }
 
     private void delete(GroupingKey key) {
-        Stored group = groups.remove(key);
+        StoredGroup group = groups.remove(key);
         if (group != null) {
             trash.merge(key, group, (old, next) -> next.isExpired && !old.isExpired ? old : next);
         }
     }
 
     private void restore(GroupingKey key) {
-        Stored deleted = trash.get(key);
-        Stored present = groups.get(key);
+        StoredGroup deleted = trash.get(key);
+        StoredGroup current = groups.get(key);
         if (deleted != null
-                && (present == null || present.isExpired)
-                && store(key, deleted.aged(-STEP)).equals("ok")) {
+                && (current == null || current.isExpired)
+                && store(key, deleted.withAge(-STEP)).equals("ok")) {
             trash.remove(key);
         }
     }
 
     private void expire(GroupingKey key) {
-        Stored group = groups.get(key);
-        Rule.Expiry expiry = matching(key)
+        StoredGroup group = groups.get(key);
+        Rule.Expiry expiry = matchingRules(key)
                 .flatMap(rule -> rule.expiry().stream())
                 .findFirst()
                 .orElse(null);
         if (group == null
                 || expiry == null
-                || expiry.after().isZero()
-                || group.age < (group.isExpired ? expiry.keepPushTime() : expiry.after()).toNanos()) {
+                || expiry.ttl().isZero()
+                || group.age < (group.isExpired ? expiry.keepPushTime() : expiry.ttl()).toNanos()) {
             return;
         }
         groups.remove(key);
         if (!group.isExpired) {
             trash.put(key, group);
             if (!expiry.keepPushTime().isZero()) {
-                groups.put(key, new Stored(Map.of(), group.pushTime, -STEP, true));
+                groups.put(key, new StoredGroup(Map.of(), group.pushTime, -STEP, true));
             }
         }
     }
 
-    private Stream<Rule> matching(GroupingKey key) {
+    private Stream<Rule> matchingRules(GroupingKey key) {
         return rules.list().stream().filter(rule -> Selectors.matches(rule.selector(), key));
     }
 
-    private boolean may(String user, Permission permission, GroupingKey key) {
-        return scopes(user, permission).stream().anyMatch(selector -> Selectors.matches(selector, key));
+    private boolean hasPermission(String user, Permission permission, GroupingKey key) {
+        return grantedSelectors(user, permission).stream().anyMatch(selector -> Selectors.matches(selector, key));
     }
 
-    private List<GroupSelector> scopes(String user, Permission permission) {
+    private List<GroupSelector> grantedSelectors(String user, Permission permission) {
         return user.isEmpty() || rules.access().isEmpty()
                 ? List.of(GroupSelector.ALL)
                 : rules.access().stream()
@@ -198,14 +198,14 @@ final class NaiveRules {
     }
 
     /** Returns the groups that a user may scrape, or all groups if the user name is empty. */
-    List<String> seenBy(String user) {
+    List<String> groupsVisibleTo(String user) {
         return groups.entrySet().stream()
-                .filter(each -> may(user, Permission.SCRAPE, each.getKey()))
+                .filter(each -> hasPermission(user, Permission.SCRAPE, each.getKey()))
                 .map(each -> each.getKey() + " " + each.getValue().pushTime + " " + each.getValue().series)
                 .toList();
     }
 
-    static Map<String, Double> series(List<MetricFamily> families) {
+    static Map<String, Double> counterValues(List<MetricFamily> families) {
         Map<String, Double> series = new TreeMap<>();
         for (MetricFamily family : families) {
             for (MetricCursor metric = family.cursor(); metric.nextMetric(); ) {

@@ -2,10 +2,10 @@ package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
@@ -54,23 +54,23 @@ public final class RandomExports {
     private static final List<String> JOBS = List.of("a", "b");
 
     private final Random random;
-    private final boolean isTight;
+    private final boolean isMemoryTight;
     final ExportReplica node;
-    private final List<Program> programs = new ArrayList<>();
-    private final List<Sent> network = new ArrayList<>();
+    private final List<SimulatedProcess> processes = new ArrayList<>();
+    private final List<SentExport> network = new ArrayList<>();
     private final Map<String, List<Integer>> counted = Map.of("a", new ArrayList<>(), "b", new ArrayList<>());
-    private final Map<String, Deleted> deletedGroups = new TreeMap<>();
-    private final List<Deleted> deletedSeries = new ArrayList<>();
-    private final Set<String> stored = new HashSet<>();
-    private int started;
+    private final Map<String, Deletion> deletedGroups = new TreeMap<>();
+    private final List<Deletion> deletedSeries = new ArrayList<>();
+    private final Set<String> storedJobs = new HashSet<>();
+    private int processCount;
     int undosAfterAnExport;
     long forgottenPoints;
 
-    private final class Program {
+    private final class SimulatedProcess {
         final String job;
         final boolean isDelta;
         final String resource;
-        final int pid = started;
+        final int pid = processCount;
         final long start;
         final boolean canFork;
         final List<Double> bounds;
@@ -79,102 +79,102 @@ public final class RandomExports {
         /**
          * The number of observations exported so far (delta temporality) or delivered so far (cumulative temporality).
          */
-        int done;
+        int reportedCount;
 
         long lastTime;
 
-        Program(@Nullable Program parent) {
+        SimulatedProcess(@Nullable SimulatedProcess parent) {
             boolean isNamed = parent != null || random.nextBoolean();
             job = parent == null ? pick(JOBS) : parent.job;
             isDelta = parent == null && random.nextInt(3) == 0;
             resource = "service.name=" + job + (isNamed ? " service.instance.id=" + pid + " process.pid=" + pid : "")
                     + (parent == null ? "" : " process.parent_pid=" + parent.pid);
-            start = parent == null ? now() - started - 2 : parent.start;
+            start = parent == null ? now() - processCount - 2 : parent.start;
             bounds = parent == null ? pick(List.of(BOUNDS, List.of(-1.0, 0.0, 5.0, 10.0, 1000.0))) : parent.bounds;
-            canFork = parent == null && isNamed && !isDelta && !isTight;
+            canFork = parent == null && isNamed && !isDelta && !isMemoryTight;
             lastTime = start;
-            started++;
+            processCount++;
         }
     }
 
-    private record Sent(
-            Program program, int from, int to, ExportMetricsServiceRequest request, AtomicBoolean hasArrived) {}
+    private record SentExport(
+            SimulatedProcess process, int from, int to, ExportMetricsServiceRequest request, AtomicBoolean hasArrived) {}
 
-    private record Deleted(String job, long id, long timeNanos, List<Integer> observations) {}
+    private record Deletion(String job, long id, long timeNanos, List<Integer> observations) {}
 
     /**
      * Creates a simulation.
      *
-     * @param isTight true to limit the sender memory to a few senders
+     * @param isMemoryTight true to limit the sender memory to a few senders
      */
-    public RandomExports(long seed, boolean isTight) {
+    public RandomExports(long seed, boolean isMemoryTight) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
-        this.isTight = isTight;
-        this.node = new ExportReplica(isTight ? 4000 : 1 << 30);
-        node.replica.entry(List.of());
+        this.isMemoryTight = isMemoryTight;
+        this.node = new ExportReplica(isMemoryTight ? 4000 : 1 << 30);
+        node.replica.applyEntry(List.of());
     }
 
-    public List<Batch> batches(int steps) {
-        IntStream.range(0, steps).forEach(any -> step());
+    public List<Batch> generateBatches(int steps) {
+        IntStream.range(0, steps).forEach(any -> runRandomAction());
         return node.replica.log();
     }
 
     private long now() {
-        return node.latest().position().timeNanos();
+        return node.latestView().position().timeNanos();
     }
 
-    void step() {
-        node.replica.pass(Duration.ofSeconds(pick(List.of(1, 1, 5, 60, 2000))));
-        node.replica.entry(List.of());
+    void runRandomAction() {
+        node.replica.advanceTime(Duration.ofSeconds(pick(List.of(1, 1, 5, 60, 2000))));
+        node.replica.applyEntry(List.of());
         switch (random.nextInt(12)) {
             case 10 -> delete(pick(JOBS));
-            case 11 -> undo(pick(JOBS));
-            case 0 -> programs.add(new Program(null));
+            case 11 -> undoDeletion(pick(JOBS));
+            case 0 -> processes.add(new SimulatedProcess(null));
             case 1 -> fork();
             case 2 -> node.replica.restart();
             case 3, 4 -> {
                 // The cluster detects a retried delta export only until its record is evicted.
                 Stream.ofNullable(network.isEmpty() ? null : pick(network))
-                        .filter(late -> !(isTight && late.program.isDelta && late.hasArrived.get()))
+                        .filter(late -> !(isMemoryTight && late.process.isDelta && late.hasArrived.get()))
                         .forEach(this::deliver);
             }
             default ->
-                Stream.ofNullable(programs.isEmpty() ? null : pick(programs)).forEach(this::export);
+                Stream.ofNullable(processes.isEmpty() ? null : pick(processes)).forEach(this::export);
         }
     }
 
     private void delete(String job) {
         GroupingKey key = GroupingKey.ofJob(job);
-        List<Integer> gone = List.copyOf(countedBy(job));
-        if (!stored.contains(job)) {
+        List<Integer> observations = List.copyOf(expectedObservations(job));
+        if (!storedJobs.contains(job)) {
             return;
         }
         if (random.nextBoolean()) {
             node.replica.run(new Command.Delete(key));
-            deletedGroups.put(job, new Deleted(job, 0, now(), gone));
-            stored.remove(job);
+            deletedGroups.put(job, new Deletion(job, 0, now(), observations));
+            storedJobs.remove(job);
         } else {
-            SeriesChangeBuilder all = new SeriesChangeBuilder(key);
-            Objects.requireNonNull(node.latest().byKey().get(key))
+            SeriesChangeBuilder change = new SeriesChangeBuilder(key);
+            Objects.requireNonNull(node.latestView().byKey().get(key))
                     .families()
-                    .all()
-                    .forEach(held -> all.addAll(held.family()));
-            var outcome = (Outcome.SeriesChanged) node.replica.run(all.command(Command.SeriesAction.DELETE));
-            deletedSeries.add(new Deleted(job, outcome.deletion(), now(), gone));
+                    .toList()
+                    .forEach(groupFamily -> change.addFamily(groupFamily.family()));
+            var outcome = (Outcome.SeriesChanged) node.replica.run(change.build(Command.SeriesAction.DELETE));
+            deletedSeries.add(new Deletion(job, outcome.deletionId(), now(), observations));
         }
-        countedBy(job).clear();
+        expectedObservations(job).clear();
     }
 
     /** Restores the job's deleted group if there is one, and otherwise undoes a random series deletion. */
-    private void undo(String job) {
+    private void undoDeletion(String job) {
         GroupingKey key = GroupingKey.ofJob(job);
-        Deleted deleted = deletedGroups.remove(job);
+        Deletion deleted = deletedGroups.remove(job);
         if (deleted != null) {
             node.replica.run(new Command.Restore(List.of(key), true, StoreLimits.UNLIMITED));
         } else {
-            List<Deleted> series =
+            List<Deletion> series =
                     deletedSeries.stream().filter(each -> each.job.equals(job)).toList();
-            if (series.isEmpty() || !stored.contains(job)) {
+            if (series.isEmpty() || !storedJobs.contains(job)) {
                 return;
             }
             deleted = pick(series);
@@ -182,13 +182,13 @@ public final class RandomExports {
             node.replica.run(new Command.RestoreSeries(key, deleted.id, true, StoreLimits.UNLIMITED));
         }
         if (now() - deleted.timeNanos <= Trash.RETENTION.toNanos()) {
-            undosAfterAnExport += countedBy(job).isEmpty() || deleted.observations.isEmpty() ? 0 : 1;
-            countedBy(job).addAll(deleted.observations);
-            stored.add(job);
+            undosAfterAnExport += expectedObservations(job).isEmpty() || deleted.observations.isEmpty() ? 0 : 1;
+            expectedObservations(job).addAll(deleted.observations);
+            storedJobs.add(job);
         }
     }
 
-    private List<Integer> countedBy(String job) {
+    private List<Integer> expectedObservations(String job) {
         return Objects.requireNonNull(counted.get(job));
     }
 
@@ -197,36 +197,36 @@ public final class RandomExports {
      * exact only if the child names its parent and the cluster has the parent's value at the fork.
      */
     private void fork() {
-        Program parent = programs.stream()
-                .filter(each -> each.canFork && each.done > 0 && each.done == each.observations.size())
+        SimulatedProcess parent = processes.stream()
+                .filter(each -> each.canFork && each.reportedCount > 0 && each.reportedCount == each.observations.size())
                 .findFirst()
                 .orElse(null);
-        Program child = new Program(parent);
-        programs.add(child);
+        SimulatedProcess child = new SimulatedProcess(parent);
+        processes.add(child);
         if (parent != null) {
             child.observations.addAll(parent.observations);
-            child.done = parent.done;
+            child.reportedCount = parent.reportedCount;
             export(child);
             deliver(network.get(network.size() - 1));
         }
     }
 
-    private void export(Program program) {
-        for (int i = random.nextInt(3) + (program.observations.isEmpty() || program.isDelta ? 1 : 0); i > 0; i--) {
-            program.observations.add(pick(List.of(0, -3, 7, 7, 1 + random.nextInt(20), random.nextInt(100_000))));
+    private void export(SimulatedProcess process) {
+        for (int i = random.nextInt(3) + (process.observations.isEmpty() || process.isDelta ? 1 : 0); i > 0; i--) {
+            process.observations.add(pick(List.of(0, -3, 7, 7, 1 + random.nextInt(20), random.nextInt(100_000))));
         }
-        int from = program.isDelta ? program.done : 0;
-        List<Integer> values = List.copyOf(program.observations.subList(from, program.observations.size()));
-        AggregationTemporality temporality = program.isDelta ? DELTA : CUMULATIVE;
-        long start = program.isDelta ? program.lastTime : program.start;
+        int from = process.isDelta ? process.reportedCount : 0;
+        List<Integer> values = List.copyOf(process.observations.subList(from, process.observations.size()));
+        AggregationTemporality temporality = process.isDelta ? DELTA : CUMULATIVE;
+        long start = process.isDelta ? process.lastTime : process.start;
         long time = now() - 1;
-        Sent sent = new Sent(
-                program,
+        SentExport sent = new SentExport(
+                process,
                 from,
-                program.observations.size(),
+                process.observations.size(),
                 request(resource(
                         // A collector sometimes adds an attribute.
-                        program.resource + (random.nextBoolean() ? " k8s.pod.name=p" : ""),
+                        process.resource + (random.nextBoolean() ? " k8s.pod.name=p" : ""),
                         counter(
                                 "c",
                                 temporality,
@@ -236,37 +236,37 @@ public final class RandomExports {
                         histogram(
                                 "h",
                                 temporality,
-                                buckets(program.bounds, values)
+                                histogramPoint(process.bounds, values)
                                         .setStartTimeUnixNano(start)
                                         .setTimeUnixNano(time)),
-                        exponential(
+                        exponentialHistogram(
                                 "e",
                                 temporality,
-                                exponentialBuckets(values)
+                                exponentialPoint(values)
                                         .setStartTimeUnixNano(start)
                                         .setTimeUnixNano(time)))),
                 new AtomicBoolean());
-        program.done = program.isDelta ? sent.to : program.done;
-        program.lastTime = time;
+        process.reportedCount = process.isDelta ? sent.to : process.reportedCount;
+        process.lastTime = time;
         network.add(sent);
         for (int attempts = pick(List.of(0, 1, 1, 1, 2)); attempts > 0; attempts--) {
             deliver(sent);
         }
     }
 
-    private void deliver(Sent sent) {
-        Program program = sent.program;
+    private void deliver(SentExport sent) {
+        SimulatedProcess process = sent.process;
         ExportResult result = node.export(sent.request);
-        assertThat(result.refused().count()).as(result.refused().text()).isEqualTo(result.forgotten());
-        forgottenPoints += result.forgotten();
-        int from = program.isDelta ? sent.from : Math.min(program.done, sent.to);
-        if (!sent.hasArrived.getAndSet(true) && result.forgotten() == 0) {
-            countedBy(program.job).addAll(program.observations.subList(from, sent.to));
+        assertThat(result.refusedPoints().count()).as(result.refusedPoints().formatMessage()).isEqualTo(result.evictedSenderPoints());
+        forgottenPoints += result.evictedSenderPoints();
+        int from = process.isDelta ? sent.from : Math.min(process.reportedCount, sent.to);
+        if (!sent.hasArrived.getAndSet(true) && result.evictedSenderPoints() == 0) {
+            expectedObservations(process.job).addAll(process.observations.subList(from, sent.to));
         }
-        if (node.latest().byKey().get(GroupingKey.ofJob(program.job)) != null) {
-            stored.add(program.job);
+        if (node.latestView().byKey().get(GroupingKey.ofJob(process.job)) != null) {
+            storedJobs.add(process.job);
         }
-        program.done = Math.max(program.done, sent.to);
+        process.reportedCount = Math.max(process.reportedCount, sent.to);
     }
 
     void assertTotals() {
@@ -274,9 +274,9 @@ public final class RandomExports {
             assertThat(node.total(job, "c_total").getCounter().getValue()).isEqualTo(values.size());
             Histogram classic = node.total(job, "h").getHistogram();
             Histogram sparse = node.total(job, "e").getHistogram();
-            for (Histogram each : List.of(classic, sparse)) {
-                assertThat(each.getSampleCount()).isEqualTo(values.size());
-                assertThat(each.getSampleSum())
+            for (Histogram histogram : List.of(classic, sparse)) {
+                assertThat(histogram.getSampleCount()).isEqualTo(values.size());
+                assertThat(histogram.getSampleSum())
                         .isEqualTo(values.stream().mapToDouble(value -> value).sum());
             }
             classic.getBucketList().stream()
@@ -286,21 +286,21 @@ public final class RandomExports {
                                     .filter(value -> value <= bucket.getUpperBound())
                                     .count()));
             assertThat(sparse.getZeroCount()).isEqualTo(Collections.frequency(values, 0));
-            assertThat(byIndex(sparse.getPositiveSpanList(), sparse.getPositiveDeltaList()))
-                    .isEqualTo(byIndex(values, 1, sparse.getSchema()));
-            assertThat(byIndex(sparse.getNegativeSpanList(), sparse.getNegativeDeltaList()))
-                    .isEqualTo(byIndex(values, -1, sparse.getSchema()));
+            assertThat(bucketCounts(sparse.getPositiveSpanList(), sparse.getPositiveDeltaList()))
+                    .isEqualTo(bucketCounts(values, 1, sparse.getSchema()));
+            assertThat(bucketCounts(sparse.getNegativeSpanList(), sparse.getNegativeDeltaList()))
+                    .isEqualTo(bucketCounts(values, -1, sparse.getSchema()));
         });
     }
 
-    private static Map<Integer, Long> byIndex(List<Integer> values, int sign, int schema) {
+    private static Map<Integer, Long> bucketCounts(List<Integer> values, int sign, int schema) {
         return values.stream()
                 .filter(value -> Integer.signum(value) == sign)
                 .collect(Collectors.groupingBy(
-                        value -> TestExports.indexOf(Math.abs(value), schema) + 1, Collectors.counting()));
+                        value -> TestExports.bucketIndex(Math.abs(value), schema) + 1, Collectors.counting()));
     }
 
-    private static Map<Integer, Long> byIndex(List<BucketSpan> spans, List<Long> deltas) {
+    private static Map<Integer, Long> bucketCounts(List<BucketSpan> spans, List<Long> deltas) {
         Map<Integer, Long> counts = new HashMap<>();
         int index = 0;
         long count = 0;

@@ -10,7 +10,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushLimits;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
@@ -38,7 +38,7 @@ public final class RandomLog {
 
     private final Random random;
     private final int uncheckedPercent;
-    private final boolean untypedFits;
+    private final boolean isUntypedCompatible;
 
     /**
      * Whether some pushes are large. Large groups use a different storage layout and a different duplicate series
@@ -53,11 +53,11 @@ public final class RandomLog {
     public RandomLog(long seed, int uncheckedPercent) {
         this.random = new Random(seed);
         this.uncheckedPercent = uncheckedPercent;
-        this.untypedFits = seed % 2 != 0;
+        this.isUntypedCompatible = seed % 2 != 0;
         this.hasLargePushes = seed % 20 >= 18;
     }
 
-    public List<Batch> batches(int count) {
+    public List<Batch> generateBatches(int count) {
         List<Batch> batches = new ArrayList<>();
         long index = 0;
         long time = 1_000_000_000L;
@@ -66,9 +66,9 @@ public final class RandomLog {
             time += random.nextInt(1000) - 200; // the leader's clock may step back
             List<Command> commands = new ArrayList<>();
             for (int j = 1 + random.nextInt(3); j > 0; j--) {
-                commands.add(command());
+                commands.add(randomCommand());
             }
-            batches.add(new Batch(index, time, commands, untypedFits ? LogFormat.IMPORTS : 3, OptionalLong.empty()));
+            batches.add(new Batch(index, time, commands, isUntypedCompatible ? LogFormat.IMPORTS : 3, OptionalLong.empty()));
         }
         return batches;
     }
@@ -77,65 +77,65 @@ public final class RandomLog {
      * Returns random entries in log format {@code HISTORY}, with restores, a small trash, and gaps of seconds to hours
      * between entries.
      */
-    public List<Batch> batchesWithHistory(int count) {
+    public List<Batch> generateWithRestores(int count) {
         List<Batch> batches = new ArrayList<>();
         long time = 0;
-        for (Batch batch : batches(count)) {
+        for (Batch batch : generateBatches(count)) {
             time += TimeUnit.SECONDS.toNanos(1L << random.nextInt(17));
             List<Command> commands = new ArrayList<>(batch.commands());
-            List<GroupingKey> keys = Stream.generate(this::key).limit(6).toList();
+            List<GroupingKey> keys = Stream.generate(this::randomKey).limit(6).toList();
             commands.add(
                     random.nextInt(3) == 0
                             ? new Command.DeleteGroups(keys)
-                            : new Command.Restore(keys, random.nextInt(100) >= uncheckedPercent, limits()));
+                            : new Command.Restore(keys, random.nextInt(100) >= uncheckedPercent, randomLimits()));
             batches.add(new Batch(
                     batch.index(), time, commands, LogFormat.HISTORY, OptionalLong.of(random.nextInt(40_000))));
         }
         return batches;
     }
 
-    private Command command() {
+    private Command randomCommand() {
         return switch (random.nextInt(60)) {
-            case 0, 1, 2, 3, 4, 5 -> new Command.Delete(key());
-            case 6, 7, 8 -> new Command.RecordFailure(key(), "because", limits(), source());
+            case 0, 1, 2, 3, 4, 5 -> new Command.Delete(randomKey());
+            case 6, 7, 8 -> new Command.RecordFailure(randomKey(), "because", randomLimits(), randomSource());
             case 9, 10 ->
                 new Command.DeleteMatching(
-                        selector(),
+                        randomSelector(),
                         random.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(random.nextInt(4)),
                         random.nextInt(3) > 0 ? Command.DeleteMatching.UNLIMITED_STEPS : random.nextInt(60),
                         OptionalLong.empty());
             case 11, 12, 13, 14, 15, 16 ->
-                new Command.PushGroups(Stream.generate(this::consistentPush)
+                new Command.PushGroups(Stream.generate(this::randomValidPush)
                         .limit(random.nextInt(4))
                         .toList());
             case 17 -> new Command.Wipe();
-            default -> push();
+            default -> randomPush();
         };
     }
 
-    private Command.Push consistentPush() {
-        return push() instanceof Command.Push push ? push : consistentPush();
+    private Command.Push randomValidPush() {
+        return randomPush() instanceof Command.Push push ? push : randomValidPush();
     }
 
-    private Command push() {
+    private Command randomPush() {
         Map<String, PushedFamily> families = new TreeMap<>();
         for (int i = random.nextInt(4); i > 0; i--) {
-            PushedFamily family = family();
+            PushedFamily family = randomFamily();
             families.put(family.name(), family);
         }
-        for (int i = isLarge() ? 70 : 0; i > 0; i--) {
+        for (int i = shouldEnlargePush() ? 70 : 0; i > 0; i--) {
             families.put("w" + i, TestPushes.family("w" + i, MetricType.GAUGE, TestPushes.metric(random.nextInt(100))));
         }
         return TestPushes.command(
-                key(),
+                randomKey(),
                 random.nextBoolean() ? Command.Scope.GROUP : Command.Scope.NAMED_FAMILIES,
-                new PushRules(random.nextInt(100) >= uncheckedPercent, PushLimits.UNLIMITED, limits()),
-                source(),
+                new PushPolicy(random.nextInt(100) >= uncheckedPercent, PushLimits.UNLIMITED, randomLimits()),
+                randomSource(),
                 families.values().toArray(PushedFamily[]::new));
     }
 
     /** Returns either no cardinality limits, or limits close to the amount that a random log stores. */
-    private StoreLimits limits() {
+    private StoreLimits randomLimits() {
         return switch (random.nextInt(6)) {
             case 0 -> new StoreLimits(3 + random.nextInt(8), StoreLimits.NONE);
             case 1 -> new StoreLimits(StoreLimits.NONE, 8 + random.nextInt(30));
@@ -144,11 +144,11 @@ public final class RandomLog {
         };
     }
 
-    private String source() {
+    private String randomSource() {
         return "10.0.0." + random.nextInt(3) + ":" + random.nextInt(1000);
     }
 
-    private GroupSelector selector() {
+    private GroupSelector randomSelector() {
         List<LabelMatcher> matchers = new ArrayList<>();
         for (int i = random.nextInt(3); i >= 0; i--) {
             String name = random.nextInt(4) == 0 ? "job" : LABEL_NAMES.get(random.nextInt(LABEL_NAMES.size()));
@@ -159,7 +159,7 @@ public final class RandomLog {
         return Selectors.of(matchers);
     }
 
-    private GroupingKey key() {
+    private GroupingKey randomKey() {
         Map<String, String> labels = new TreeMap<>(Map.of("job", random.nextInt(4) == 0 ? "b" : "a"));
         for (String name : LABEL_NAMES) {
             if (random.nextInt(3) == 0) {
@@ -169,7 +169,7 @@ public final class RandomLog {
         return GroupingKey.of(labels);
     }
 
-    private PushedFamily family() {
+    private PushedFamily randomFamily() {
         String name = NAMES.get(random.nextInt(NAMES.size()));
         MetricType type = name.equals("x") || name.equals("y")
                 ? MetricType.ofNumber(random.nextInt(6)).orElseThrow()
@@ -185,7 +185,7 @@ public final class RandomLog {
             }
             metrics.add(TestPushes.metric(random.nextInt(100)).withLabels(labels));
         }
-        if (isLarge()) {
+        if (shouldEnlargePush()) {
             String padding = "p".repeat(random.nextInt(4) == 0 ? 500 : 1);
             for (int i = 0; i < 40; i++) {
                 metrics.add(TestPushes.metric(random.nextInt(100), "n", padding + i));
@@ -194,7 +194,7 @@ public final class RandomLog {
         return new PushedFamily(new FamilyMetadata(name, type, help, Optional.empty()), metrics);
     }
 
-    private boolean isLarge() {
+    private boolean shouldEnlargePush() {
         return hasLargePushes && random.nextInt(8) == 0;
     }
 }

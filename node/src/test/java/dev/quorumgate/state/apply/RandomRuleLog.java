@@ -37,7 +37,7 @@ public final class RandomRuleLog {
         this.view = start;
     }
 
-    public List<Batch> batches(int count) {
+    public List<Batch> generateBatches(int count) {
         List<Batch> batches = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long index = view.position().appliedIndex() + 1;
@@ -46,7 +46,7 @@ public final class RandomRuleLog {
             Batch batch = new Batch(
                     index,
                     time,
-                    List.of(command()),
+                    List.of(randomCommand()),
                     LogFormat.RULES,
                     OptionalLong.of(1 << 20),
                     TableQuota.UNLIMITED,
@@ -57,34 +57,34 @@ public final class RandomRuleLog {
         return batches;
     }
 
-    private Command command() {
+    private Command randomCommand() {
         return switch (random.nextInt(20)) {
-            case 0 -> TestRules.set(rules());
+            case 0 -> TestRules.set(randomRulesYaml());
             case 1, 2, 3, 4, 5, 6 ->
                 new Command.Expire(
                         view.rules().clock().nowNanos() + (random.nextInt(9) == 0 ? 1 : 0),
                         TimeUnit.MILLISECONDS.toNanos(pick(List.of(500, 1000, 9_000_000))),
-                        Stream.generate(this::key).limit(9).toList());
-            case 7 -> action();
+                        Stream.generate(this::randomKey).limit(9).toList());
+            case 7 -> randomClientCommand();
             default ->
                 new Command.Request(
-                        action(),
+                        randomClientCommand(),
                         List.of(pick(USERS)),
                         random.nextBoolean() ? Optional.of(new UUID(1, random.nextInt(2))) : Optional.empty());
         };
     }
 
-    private Command action() {
+    private Command randomClientCommand() {
         return switch (random.nextInt(40)) {
             case 0 -> new Command.Wipe();
             case 1 ->
                 new Command.DeleteMatching(
                         GroupSelector.ALL, OptionalLong.empty(), Selection.STEPS_MAX, OptionalLong.empty());
-            case 2, 3, 4 -> new Command.Delete(key());
-            case 5, 6, 7, 8, 9 -> new Command.Restore(List.of(key()), true, StoreLimits.UNLIMITED);
+            case 2, 3, 4 -> new Command.Delete(randomKey());
+            case 5, 6, 7, 8, 9 -> new Command.Restore(List.of(randomKey()), true, StoreLimits.UNLIMITED);
             default ->
                 TestRules.put(
-                        key(),
+                        randomKey(),
                         "# TYPE c counter\n"
                                 + pick(List.of(
                                         "c 1\n",
@@ -93,7 +93,7 @@ public final class RandomRuleLog {
         };
     }
 
-    private String rules() {
+    private String randomRulesYaml() {
         StringBuilder yaml = new StringBuilder("rules:\n");
         for (int i = 0; i < 4; i++) {
             yaml.append("- {match: '%s', %s}\n"
@@ -117,13 +117,13 @@ public final class RandomRuleLog {
                         .formatted(
                                 pick(List.of("ann", "bob", "*")),
                                 pick(SELECTORS),
-                                pick(List.of(Permission.values())).word()));
+                                pick(List.of(Permission.values())).lowerCaseName()));
             }
         }
         return yaml.toString();
     }
 
-    private GroupingKey key() {
+    private GroupingKey randomKey() {
         return TestPushes.key(pick(List.of("a", "b", "c")), "i", pick(List.of("0", "1")));
     }
 

@@ -44,13 +44,13 @@ public final class RandomRunLog {
         this.random = new Random(new SplittableRandom(seed).nextLong());
     }
 
-    public List<Batch> batches(int count) {
+    public List<Batch> generateBatches(int count) {
         List<Batch> batches = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long time = view.position().timeNanos()
                     + TimeUnit.SECONDS.toNanos(i == 0 ? 1_700_000_000 : pick(List.of(0, 1, 60, 60, 60, -500, 90_000)));
             List<Command> commands =
-                    Stream.generate(this::command).limit(1 + random.nextInt(3)).toList();
+                    Stream.generate(this::randomCommand).limit(1 + random.nextInt(3)).toList();
             batches.add(new Batch(
                     view.position().appliedIndex() + 1, time, commands, LogFormat.NEWEST, OptionalLong.of(1 << 20)));
             view = CommandExecutor.apply(view, batches.get(i)).next();
@@ -58,7 +58,7 @@ public final class RandomRunLog {
         return batches;
     }
 
-    private Command command() {
+    private Command randomCommand() {
         return switch (random.nextInt(30)) {
             case 0 ->
                 TestRules.set(Stream.generate(() -> "- {match: '%s', %s}\n"
@@ -66,23 +66,23 @@ public final class RandomRunLog {
                         .limit(4)
                         .collect(Collectors.joining("", "rules:\n", "")));
             case 1, 2 ->
-                new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(key(), key()));
-            case 3 -> random.nextInt(5) == 0 ? new Command.Wipe() : new Command.Delete(key());
+                new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(randomKey(), randomKey()));
+            case 3 -> random.nextInt(5) == 0 ? new Command.Wipe() : new Command.Delete(randomKey());
             case 16 ->
                 new Command.DeleteGroups(
-                        List.of(key()), pick(List.of(Command.Purpose.values())), OptionalLong.empty(), false);
-            case 4, 5 -> new Command.Restore(List.of(key()), true, StoreLimits.UNLIMITED);
-            case 6 -> TestPushes.failure(key(), "inconsistent");
+                        List.of(randomKey()), pick(List.of(Command.Purpose.values())), OptionalLong.empty(), false);
+            case 4, 5 -> new Command.Restore(List.of(randomKey()), true, StoreLimits.UNLIMITED);
+            case 6 -> TestPushes.failure(randomKey(), "inconsistent");
             case 7, 8, 9 ->
                 new Command.Request(
-                        new Command.NoteRefusal(key(), pick(List.of("malformed", "too large")), "test"),
+                        new Command.RecordRefusal(randomKey(), pick(List.of("malformed", "too large")), "test"),
                         List.of("ann"),
                         Optional.empty());
-            case 10, 11, 12, 13 -> TestRules.put(key(), "# TYPE c counter\nc " + random.nextInt(3) + "\n");
-            case 14, 15 -> TotalsReplica.post(key(), pick(List.of("d -1", "d 1", "e 1")));
+            case 10, 11, 12, 13 -> TestRules.put(randomKey(), "# TYPE c counter\nc " + random.nextInt(3) + "\n");
+            case 14, 15 -> TotalsReplica.post(randomKey(), pick(List.of("d -1", "d 1", "e 1")));
             default ->
                 new Command.Ping(
-                        key(),
+                        randomKey(),
                         pick(List.of(Command.Signal.values())),
                         pick(List.of(0, 0, 1, -1)),
                         random.nextInt(3) == 0 ? random.nextInt(50) : 0,
@@ -96,7 +96,7 @@ public final class RandomRunLog {
         };
     }
 
-    private GroupingKey key() {
+    private GroupingKey randomKey() {
         return TestPushes.key(pick(List.of("a", "b")), "i", pick(List.of("0", "1")));
     }
 

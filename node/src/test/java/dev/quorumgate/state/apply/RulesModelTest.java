@@ -9,7 +9,7 @@ import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,45 +24,45 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RulesModelTest {
     @Test
-    void agreesWithANaiveModel() {
-        Set<String> seen = new TreeSet<>();
+    void outcomesAndVisibleGroupsMatchReferenceModel() {
+        Set<String> seenOutcomes = new TreeSet<>();
         for (int seed = 0; seed < Seeds.count(50, 150); seed++) {
-            compare(seed, seen);
+            assertMatchesModel(seed, seenOutcomes);
         }
 
-        assertThat(seen).containsExactlyInAnyOrder("ok", "expired", "DENIED", "KEY_REUSED", "RULE_LIMIT", "TOO_LARGE");
+        assertThat(seenOutcomes).containsExactlyInAnyOrder("ok", "expired", "DENIED", "KEY_REUSED", "RULE_LIMIT", "TOO_LARGE");
     }
 
-    private static void compare(int seed, Set<String> seen) {
-        NaiveRules naive = new NaiveRules();
+    private static void assertMatchesModel(int seed, Set<String> seenOutcomes) {
+        NaiveRules model = new NaiveRules();
         StateView view = StateView.EMPTY;
-        for (Batch batch : new RandomRuleLog(seed, view).batches(150)) {
-            String expected = naive.apply(batch, view.rules().clock().nowNanos());
-            StateTransition step = CommandExecutor.apply(view, batch);
-            view = batch.index() == seed ? Views.restored(step.next()) : step.next();
+        for (Batch batch : new RandomRuleLog(seed, view).generateBatches(150)) {
+            String expected = model.apply(batch, view.rules().clock().nowNanos());
+            StateTransition transition = CommandExecutor.apply(view, batch);
+            view = batch.index() == seed ? TestStateViews.rebuild(transition.next()) : transition.next();
             assertThat(
-                            step.outcomes().get(0) instanceof Outcome.Rejected rejected
+                            transition.outcomes().get(0) instanceof Outcome.Rejected rejected
                                     ? rejected.cause().name()
                                     : "ok")
                     .as("seed %d, %s", seed, batch)
                     .isEqualTo(expected);
-            assertThat(groupsOf(view)).as("seed %d, %s", seed, batch).isEqualTo(naive.seenBy(""));
+            assertThat(describeGroups(view)).as("seed %d, %s", seed, batch).isEqualTo(model.groupsVisibleTo(""));
             for (String user : RandomRuleLog.USERS) {
                 StateView visible =
-                        view.permitted(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
-                assertThat(groupsOf(visible)).isEqualTo(naive.seenBy(user));
-                assertThat(Views.exposedSeries(visible)).hasSize((int) visible.seriesCount());
+                        view.filterByPermission(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
+                assertThat(describeGroups(visible)).isEqualTo(model.groupsVisibleTo(user));
+                assertThat(TestStateViews.exposedSeries(visible)).hasSize((int) visible.seriesCount());
             }
-            seen.add(expected);
-            view.byKey().forEachEntry((key, group) -> seen.add(group.isExpired() ? "expired" : "ok"));
+            seenOutcomes.add(expected);
+            view.byKey().forEachEntry((key, group) -> seenOutcomes.add(group.isExpired() ? "expired" : "ok"));
         }
     }
 
-    private static List<String> groupsOf(StateView view) {
+    private static List<String> describeGroups(StateView view) {
         List<String> lines = new ArrayList<>();
         view.byKey()
                 .forEachEntry((key, group) -> lines.add(key + " " + group.pushTimeNanos() + " "
-                        + NaiveRules.series(group.families().all().stream()
+                        + NaiveRules.counterValues(group.families().toList().stream()
                                 .map(GroupFamily::family)
                                 .toList())));
         return lines;

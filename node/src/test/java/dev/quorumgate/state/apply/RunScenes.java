@@ -1,8 +1,8 @@
 package dev.quorumgate.state.apply;
 
-import static dev.quorumgate.state.apply.Stage.describe;
-import static dev.quorumgate.state.apply.Stage.end;
-import static dev.quorumgate.state.apply.Stage.start;
+import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.exitPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.startPing;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
@@ -24,85 +24,85 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RunScenes {
     private static final GroupingKey JOB = key("etl");
-    private static final ScheduleSpec HOURLY = ScheduleSpec.every(Duration.ofHours(1));
+    private static final ScheduleSpec HOURLY = ScheduleSpec.ofInterval(Duration.ofHours(1));
 
-    private final Stage stage = new Stage();
+    private final ScenarioReplica stage = new ScenarioReplica();
 
-    @AroundTheLimit
-    void aStartIsRepeated(int off) {
-        repeat(start(JOB, ""), Duration.ofSeconds(2).plusNanos(off));
-        repeat(start(JOB, "99"), Duration.ofSeconds(20).plusNanos(off));
-        repeat(start(JOB, "100"), Duration.ofMinutes(10).plusNanos(off));
+    @BoundaryOffsets
+    void repeatsStartPingNearEndOfRetryWindow(int offset) {
+        sendTwice(startPing(JOB, ""), Duration.ofSeconds(2).plusNanos(offset));
+        sendTwice(startPing(JOB, "99"), Duration.ofSeconds(20).plusNanos(offset));
+        sendTwice(startPing(JOB, "100"), Duration.ofMinutes(10).plusNanos(offset));
     }
 
-    @AroundTheLimit
-    void anEndIsRepeated(int off) {
-        repeat(end(JOB, "99", 1), Duration.ofSeconds(20).plusNanos(off));
-        repeat(end(JOB, "100", 1), Duration.ofMinutes(10).plusNanos(off));
+    @BoundaryOffsets
+    void repeatsExitPingNearEndOfRetryWindow(int offset) {
+        sendTwice(exitPing(JOB, "99", 1), Duration.ofSeconds(20).plusNanos(offset));
+        sendTwice(exitPing(JOB, "100", 1), Duration.ofMinutes(10).plusNanos(offset));
     }
 
-    private void repeat(Command ping, Duration pause) {
+    private void sendTwice(Command ping, Duration gap) {
         stage.run(ping);
-        stage.after(pause, ping);
+        stage.runAfter(gap, ping);
     }
 
-    @AroundTheLimit
-    void aRunTakesAllItsTime(int off) {
-        run(JOB, Duration.ofHours(12).plusNanos(off));
-        run(JOB, Duration.ofHours(24).plusNanos(off));
-        run(key("etl", "instance", "new"), Duration.ofMinutes(1));
-        run(key("quick"), Duration.ofMinutes(1));
-        run(key("quick"), Duration.ofHours(1).plusNanos(off));
+    @BoundaryOffsets
+    void finishesRunNearMaxDuration(int offset) {
+        reportRun(JOB, Duration.ofHours(12).plusNanos(offset));
+        reportRun(JOB, Duration.ofHours(24).plusNanos(offset));
+        reportRun(key("etl", "instance", "new"), Duration.ofMinutes(1));
+        reportRun(key("quick"), Duration.ofMinutes(1));
+        reportRun(key("quick"), Duration.ofHours(1).plusNanos(offset));
     }
 
-    private void run(GroupingKey key, Duration time) {
-        stage.run(start(key, ""));
-        stage.after(time, end(key, "", 0));
+    private void reportRun(GroupingKey key, Duration duration) {
+        stage.run(startPing(key, ""));
+        stage.runAfter(duration, exitPing(key, "", 0));
     }
 
-    @AroundTheLimit
-    void aJobSlowsDown(int off) {
-        repeat(end(JOB, "", 0), Duration.ofSeconds(500));
-        stage.after(Duration.ofSeconds(700).plusNanos(off), end(JOB, "", 0));
-    }
-
-    @Test
-    void startsPileUpAfterAnOvertakenOne() {
-        stage.run(start(JOB, "old"));
-        stage.after(Duration.ofMinutes(1), end(JOB, "", 0));
-        stage.times(21, i -> start(JOB, "run" + i));
+    @BoundaryOffsets
+    void increasesIntervalBetweenRuns(int offset) {
+        sendTwice(exitPing(JOB, "", 0), Duration.ofSeconds(500));
+        stage.runAfter(Duration.ofSeconds(700).plusNanos(offset), exitPing(JOB, "", 0));
     }
 
     @Test
-    void aJobThatIsNeverExpectedGoesWithItsGroup() {
+    void startsManyRunsWhileOlderRunIsUnfinished() {
+        stage.run(startPing(JOB, "old"));
+        stage.runAfter(Duration.ofMinutes(1), exitPing(JOB, "", 0));
+        stage.runBatched(21, i -> startPing(JOB, "run" + i));
+    }
+
+    @Test
+    void deletesLastGroupOfJobWithDisabledSchedule() {
         stage.replica.limitTrash(0);
-        stage.run(describe(JOB, ScheduleSpec.every(Duration.ZERO)), new Command.Delete(JOB));
+        stage.run(settingsPing(JOB, ScheduleSpec.ofInterval(Duration.ZERO)), new Command.Delete(JOB));
     }
 
     @Test
-    void tooManyRunsAreOpen() {
-        stage.rule("failed_when: 'rows_total > 0'");
-        stage.times(1001, i -> start(JOB, "run" + i));
+    void exceedsLimitOfUnfinishedRuns() {
+        stage.setRule("failed_when: 'rows_total > 0'");
+        stage.runBatched(1001, i -> startPing(JOB, "run" + i));
         stage.export("etl", 1);
     }
 
     /** Records the warning for an overlong grouping key, because its message is part of the state hash. */
-    @AroundTheLimit
-    void settingsHaveLongLabels(int off) {
-        int rest = 1300 - key("etl", "path", "").encoded().length;
-        stage.run(describe(key("etl", "path", "x".repeat(rest + off)), HOURLY));
+    @BoundaryOffsets
+    void sendsPingSettingsWithGroupingKeyNearLengthLimit(int offset) {
+        int paddingLength = 1300 - key("etl", "path", "").encoded().length;
+        stage.run(settingsPing(key("etl", "path", "x".repeat(paddingLength + offset)), HOURLY));
     }
 
     /**
      * Records the warning for settings that would affect another team, because its message is part of the state hash.
      */
     @Test
-    void settingsWouldApplyToAnotherTeam() {
+    void sendsPingSettingsThatWouldAffectAnotherTeam() {
         stage.run(
                 TestRules.set("access: [{user: a, match: '{team=\"a\"}', may: [push, delete]}]"),
-                describe(key("etl", "team", "b"), ScheduleSpec.by("0 3 * * *", "UTC")),
+                settingsPing(key("etl", "team", "b"), ScheduleSpec.ofCron("0 3 * * *", "UTC")),
                 new Command.Delete(key("etl", "team", "b")),
-                new Command.Request(describe(key("etl", "team", "a"), HOURLY), List.of("a"), Optional.empty()));
+                new Command.Request(settingsPing(key("etl", "team", "a"), HOURLY), List.of("a"), Optional.empty()));
     }
 
     /**
@@ -110,10 +110,10 @@ class RunScenes {
      */
     @ParameterizedTest
     @ValueSource(ints = {LogFormat.BOUNDED_WORK, LogFormat.NEWEST})
-    void aJobRunsInAFormat(int format) {
+    void reportsRunsInOldAndNewestLogFormat(int format) {
         stage.replica.useFormat(format);
         stage.replica.limitTrash(0);
-        stage.rule("failed_when: ['step_sum > 5', 'step_count > 5', 'a > 0']");
+        stage.setRule("failed_when: ['step_sum > 5', 'step_count > 5', 'a > 0']");
         stage.run(
                 post(JOB, "# TYPE step summary;step_sum 9;step_count 1"),
                 post(JOB, "# TYPE step summary;step_sum 1;step_count 9"),
@@ -121,21 +121,21 @@ class RunScenes {
                 post(JOB, "b 2"),
                 post(JOB, "a 0"),
                 post(JOB, "a 0"));
-        repeat(end(JOB, "1", 1), Duration.ofMinutes(1));
+        sendTwice(exitPing(JOB, "1", 1), Duration.ofMinutes(1));
         stage.run(TestRules.set("rules: [{match: '{job=\"etl\"}', expected_every: 1h}]"), new Command.Delete(JOB));
         stage.run(new Command.SetRules(Rules.NONE));
     }
 
     @Test
-    void aConditionHasALongPattern() {
-        stage.rule("failed_when: 'errors{step=~\"(extract|transform|load)-[0-9]+\"} > 0'");
+    void evaluatesFailureConditionWithLongRegex() {
+        stage.setRule("failed_when: 'errors{step=~\"(extract|transform|load)-[0-9]+\"} > 0'");
         stage.run(post(JOB, "errors{step=\"load-1\"} 1;errors{step=\"other\"} 1"));
     }
 
-    @AroundTheLimit
-    void theLastSuccessIsInSecondsOrMilliseconds(int off) {
-        stage.rule("expected_every: 1d, last_success: done, " + Stage.EXPIRES);
-        stage.run(post(JOB, "done " + (100_000_000_000L + off)));
-        stage.expire();
+    @BoundaryOffsets
+    void pushesLastSuccessAtBoundaryOfSecondsAndMilliseconds(int offset) {
+        stage.setRule("expected_every: 1d, last_success: done, " + ScenarioReplica.SHORT_TTL);
+        stage.run(post(JOB, "done " + (100_000_000_000L + offset)));
+        stage.expireGroups();
     }
 }

@@ -10,7 +10,7 @@ import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -23,17 +23,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunsModelTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-    void aRestartChangesNeitherTheStateNorTheJobs(int seed) {
+    void restartPreservesStateAndJobStatuses(int seed) {
         StateView running = StateView.EMPTY;
         StateView restarted = StateView.EMPTY;
-        for (Batch batch : new RandomRunLog(seed).batches(200)) {
+        for (Batch batch : new RandomRunLog(seed).generateBatches(200)) {
             running = CommandExecutor.apply(running, batch).next();
-            restarted = Views.restored(CommandExecutor.apply(restarted, batch).next());
+            restarted = TestStateViews.rebuild(CommandExecutor.apply(restarted, batch).next());
 
             Instant now = Instant.ofEpochSecond(100, running.position().timeNanos());
-            List<Job> jobs = jobs(running, now);
-            assertThat(Views.dump(restarted)).isEqualTo(Views.dump(running));
-            assertThat(jobs(restarted, now)).hasToString(jobs.toString());
+            List<Job> jobs = evaluateJobs(running, now);
+            assertThat(TestStateViews.dump(restarted)).isEqualTo(TestStateViews.dump(running));
+            assertThat(evaluateJobs(restarted, now)).hasToString(jobs.toString());
             assertThat(JobProblems.of(running, now).failing())
                     .containsExactlyInAnyOrderElementsOf(
                             jobs.stream().flatMap(job -> job.failure().stream()).toList());
@@ -41,23 +41,23 @@ class RunsModelTest {
     }
 
     @Test
-    void aRunIsMissedFromTheMomentAtWhichItsJobIsOverdue() {
+    void reportsMissedRunAsSoonAsJobIsOverdue() {
         TestReplica replica = new TestReplica();
         replica.run(TestRules.set("rules: [{match: 'job=\"a\"', schedule: '@daily'}]"));
-        Instant overdue = jobs(replica.view(), Instant.EPOCH)
+        Instant overdue = evaluateJobs(replica.view(), Instant.EPOCH)
                 .get(0)
                 .expectation()
                 .orElseThrow()
                 .due()
                 .overdueAt();
 
-        assertThat(jobs(replica.view(), overdue).get(0).runs()).isEmpty();
-        Job job = jobs(replica.view(), overdue.plusMillis(1)).get(0);
+        assertThat(evaluateJobs(replica.view(), overdue).get(0).runs()).isEmpty();
+        Job job = evaluateJobs(replica.view(), overdue.plusMillis(1)).get(0);
         assertThat(job.state()).isEqualTo(Job.State.OVERDUE);
         assertThat(job.runs()).extracting(PastRun::result).containsExactly(PastRun.Result.MISSED);
     }
 
-    private static List<Job> jobs(StateView view, Instant now) {
+    private static List<Job> evaluateJobs(StateView view, Instant now) {
         return JobList.of(new JobEvaluator(view, Permissions.ALL, now), name -> true)
                 .page(0, 10);
     }

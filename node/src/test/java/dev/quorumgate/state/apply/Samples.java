@@ -26,11 +26,11 @@ final class Samples {
     private Samples() {}
 
     /** Returns the samples of a scrape of the given state. Fails the test if a series occurs twice. */
-    static Map<String, Double> scraped(StateView view, ScrapeCache cache) throws IOException {
+    static Map<String, Double> fromScrape(StateView view, ScrapeCache cache) throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         new Scrape(view, List.of(), ExpositionFormat.negotiate(""), cache).write(Compression.IDENTITY, text);
         Map<String, Double> samples = new HashMap<>();
-        forEach(text, (series, value) -> {
+        forEachSample(text, (series, value) -> {
             if (samples.put(series, value) != null) {
                 throw new AssertionError("the scrape has " + series + " twice");
             }
@@ -46,17 +46,17 @@ final class Samples {
                         .with(GroupFamilies.of(List.of(new GroupFamily(family, 0, 0, 0)))),
                 text);
         Map<String, Double> samples = new HashMap<>();
-        forEach(text, (series, value) -> samples.merge(relabel.apply(series), value, Double::sum));
+        forEachSample(text, (series, value) -> samples.merge(relabel.apply(series), value, Double::sum));
         return samples;
     }
 
-    private static void forEach(ByteArrayOutputStream text, BiConsumer<String, Double> action) {
+    private static void forEachSample(ByteArrayOutputStream text, BiConsumer<String, Double> action) {
         text.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .forEach(line -> {
-                    int blank = line.lastIndexOf(' ');
-                    action.accept(sorted(line.substring(0, blank)), Double.valueOf(line.substring(blank + 1)));
+                    int space = line.lastIndexOf(' ');
+                    action.accept(sortLabels(line.substring(0, space)), Double.valueOf(line.substring(space + 1)));
                 });
     }
 
@@ -64,7 +64,7 @@ final class Samples {
      * Sorts the labels of a series, because {@code le} is written last only in histograms. Assumes that label values
      * contain no commas.
      */
-    private static String sorted(String series) {
+    private static String sortLabels(String series) {
         int brace = series.indexOf('{');
         String[] labels = series.substring(brace + 1, series.length() - 1).split(",", -1);
         Arrays.sort(labels);

@@ -1,13 +1,13 @@
 package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
-import static dev.quorumgate.state.apply.Stage.describe;
-import static dev.quorumgate.state.apply.Stage.end;
-import static dev.quorumgate.state.apply.Stage.keyed;
-import static dev.quorumgate.state.apply.Stage.start;
+import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.exitPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
+import static dev.quorumgate.state.apply.ScenarioReplica.startPing;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
@@ -27,32 +27,32 @@ import org.junit.jupiter.api.Test;
  * run and sender state, and is not a regular test.
  */
 class StoreScene {
-    private final Stage stage = new Stage();
+    private final ScenarioReplica stage = new ScenarioReplica();
 
     @Test
-    void eachTableHasRows() {
+    void populatesEveryStateTable() {
         stage.run(
                 TestRules.set(
-                        "rules: [{match: '{job=\"gone\"}', " + Stage.EXPIRES + "},"
+                        "rules: [{match: '{job=\"gone\"}', " + ScenarioReplica.SHORT_TTL + "},"
                                 + " {match: '{}', aggregate: true, gauges: sum, expected_every: 1h, each_group: true, failed_when: 'rows_total < 5'}]"));
-        exports();
-        pings();
+        sendExports();
+        sendPings();
         stage.run(
-                keyed(post(key("renamed", "instance", ""), "c_total 1"), 1),
+                withIdempotencyKey(post(key("renamed", "instance", ""), "c_total 1"), 1),
                 post(key("renamed"), "c_total{instance=\"a\"} 1"),
                 post(key("low"), "rows_total 1"),
-                post(key("imported"), "m 1").importedWith(new Command.Times(1, 0)),
-                new Command.NoteRefusal(key("refused"), "because", "host:1"));
+                post(key("imported"), "m 1").asImport(new Command.ImportMetadata(1, 0)),
+                new Command.RecordRefusal(key("refused"), "because", "host:1"));
         SeriesChangeBuilder series = new SeriesChangeBuilder(key("etl"));
-        series.addAll(stage.replica
+        series.addFamily(stage.replica
                 .view()
                 .family(key("etl"), "rows_total")
                 .orElseThrow()
                 .family());
-        stage.run(series.command(Command.SeriesAction.DELETE));
+        stage.run(series.build(Command.SeriesAction.DELETE));
     }
 
-    private void exports() {
+    private void sendExports() {
         stage.replica.limitTables(new TableQuota(1 << 20, 2000, 100));
         IntStream.range(0, 30).forEach(i -> stage.export("busy", i));
         stage.replica.limitTables(TableQuota.UNLIMITED);
@@ -60,22 +60,22 @@ class StoreScene {
         stage.export("etl", 0);
         for (double bound : List.of(5.0, 10.0)) {
             stage.exports.export(TestExports.ofProcess(
-                    "p" + bound, gauge("depth", 3), histogram("step", DELTA, buckets(List.of(bound), List.of(3)))));
+                    "p" + bound, gauge("depth", 3), histogram("step", DELTA, histogramPoint(List.of(bound), List.of(3)))));
         }
     }
 
-    private void pings() {
+    private void sendPings() {
         GroupingKey nightly = key("nightly", "team", "a");
         stage.run(
-                describe(nightly, ScheduleSpec.by("0 3 * * *", "Europe/Berlin")),
-                start(nightly, "a"),
-                start(nightly, "b"));
-        stage.after(Duration.ofHours(1), end(nightly, "a", 3), start(nightly, "c"));
+                settingsPing(nightly, ScheduleSpec.ofCron("0 3 * * *", "Europe/Berlin")),
+                startPing(nightly, "a"),
+                startPing(nightly, "b"));
+        stage.runAfter(Duration.ofHours(1), exitPing(nightly, "a", 3), startPing(nightly, "c"));
         stage.run(
-                describe(key("gone", "pod", "good"), ScheduleSpec.every(Duration.ofHours(1))),
+                settingsPing(key("gone", "pod", "good"), ScheduleSpec.ofInterval(Duration.ofHours(1))),
                 new Command.Delete(key("gone", "pod", "good")),
-                end(key("gone", "pod", "failed"), "", 1),
-                start(key("gone", "pod", "died"), ""));
-        stage.expire();
+                exitPing(key("gone", "pod", "failed"), "", 1),
+                startPing(key("gone", "pod", "died"), ""));
+        stage.expireGroups();
     }
 }

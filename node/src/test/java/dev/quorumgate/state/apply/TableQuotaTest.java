@@ -32,15 +32,15 @@ class TableQuotaTest {
     private final TestReplica replica = exports.replica;
 
     @Test
-    void fullTablesShrinkWithoutAnyRequestAndKeepTheirNewestRows() {
+    void tablesShrinkToQuotaInBackgroundAndKeepNewestRows() {
         fillTables();
-        assertThat(used().min(SMALL)).isEqualTo(SMALL);
+        assertThat(usedQuota().min(SMALL)).isEqualTo(SMALL);
 
         replica.limitTables(SMALL);
-        replica.workOffBacklog();
+        replica.drainBacklog();
 
-        assertFillsTheQuota();
-        replica.store(List.of(keyedPush(ROWS - 1)));
+        assertUsageIsNearQuota();
+        replica.applyAll(List.of(idempotentPush(ROWS - 1)));
         export(ROWS - 1);
         assertThat(exports.total("sums", "c").getCounter().getValue()).isEqualTo(ROWS);
         assertThat(exports.total("etl", "rows_total").getCounter().getValue()).isEqualTo(ROWS);
@@ -53,37 +53,37 @@ class TableQuotaTest {
 
         fillTables();
 
-        assertFillsTheQuota();
+        assertUsageIsNearQuota();
     }
 
     @Test
-    void theQuotaIsOnlyInEntriesThatAllMembersApplyItTo() throws IOException {
-        assertThat(quotaAfterStamp(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
-        assertThat(quotaAfterStamp(LogFormat.BOUNDED_WORK)).isEqualTo(TableQuota.UNLIMITED);
+    void quotaIsEncodedOnlyFromLogFormat8() throws IOException {
+        assertThat(roundTripQuota(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
+        assertThat(roundTripQuota(LogFormat.BOUNDED_WORK)).isEqualTo(TableQuota.UNLIMITED);
     }
 
-    private static TableQuota quotaAfterStamp(int format) throws IOException {
-        return CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encodeStamp(1, format, 0, SMALL)))
+    private static TableQuota roundTripQuota(int format) throws IOException {
+        return CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encodeLeaderFields(1, format, 0, SMALL)))
                 .quota();
     }
 
-    private void assertFillsTheQuota() {
-        assertThat(used().keys()).isEqualTo(SMALL.keys());
-        assertThat(used().senderBytes()).isBetween(SMALL.senderBytes() / 2, SMALL.senderBytes());
-        assertThat(used().trashBytes()).isBetween(SMALL.trashBytes() / 2, SMALL.trashBytes());
+    private void assertUsageIsNearQuota() {
+        assertThat(usedQuota().keys()).isEqualTo(SMALL.keys());
+        assertThat(usedQuota().senderBytes()).isBetween(SMALL.senderBytes() / 2, SMALL.senderBytes());
+        assertThat(usedQuota().trashBytes()).isBetween(SMALL.trashBytes() / 2, SMALL.trashBytes());
     }
 
-    private TableQuota used() {
+    private TableQuota usedQuota() {
         return replica.view().history().usedQuota();
     }
 
     private void fillTables() {
         replica.run(TestRules.set("rules: [{match: '{job=\"sums\"}', aggregate: true}]"));
-        replica.store(
-                IntStream.range(0, ROWS).mapToObj(TableQuotaTest::keyedPush).toList());
+        replica.applyAll(
+                IntStream.range(0, ROWS).mapToObj(TableQuotaTest::idempotentPush).toList());
         for (int i = 0; i < ROWS; i++) {
             export(i);
-            replica.store(List.of(
+            replica.applyAll(List.of(
                     TestRules.put(TestPushes.key("gone" + i), "m 1\n"),
                     new Command.Delete(TestPushes.key("gone" + i))));
         }
@@ -92,11 +92,11 @@ class TableQuotaTest {
     private void export(int process) {
         Metric.Builder rows = TestExports.counter("rows", TestExports.CUMULATIVE, 1);
         rows.getSumBuilder().getDataPointsBuilder(0).setStartTimeUnixNano(TestExports.START + process);
-        replica.pass(Duration.ofMillis(1));
+        replica.advanceTime(Duration.ofMillis(1));
         exports.export(TestExports.ofProcess("p" + process, rows));
     }
 
-    private static Command keyedPush(int key) {
+    private static Command idempotentPush(int key) {
         return new Command.Request(
                 TestRules.put(TestPushes.key("sums"), "# TYPE c counter\nc 1\n"),
                 List.of(),

@@ -1,12 +1,12 @@
 package dev.quorumgate.state.apply;
 
-import static dev.quorumgate.state.apply.Stage.keyed;
+import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
 import java.time.Duration;
@@ -24,65 +24,65 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TableScenes {
     private static final GroupingKey JOB = key("etl");
     private static final Duration DAY = Duration.ofDays(1);
-    private static final Command ONE_MORE = post(JOB, "# TYPE c counter;c 1");
+    private static final Command INCREMENT = post(JOB, "# TYPE c counter;c 1");
 
-    private final Stage stage = new Stage();
+    private final ScenarioReplica stage = new ScenarioReplica();
 
-    @AroundTheLimit
-    void aDeletionIsUndoneAfterADay(int off) {
-        stage.run(ONE_MORE, new Command.Delete(JOB));
-        stage.after(DAY.plusNanos(off), Command.Restore.of(List.of(JOB), PushRules.CHECKED));
+    @BoundaryOffsets
+    void restoresGroupNearEndOfTrashRetention(int offset) {
+        stage.run(INCREMENT, new Command.Delete(JOB));
+        stage.runAfter(DAY.plusNanos(offset), Command.Restore.of(List.of(JOB), PushPolicy.CHECKED));
     }
 
-    @AroundTheLimit
-    void anIdempotencyKeyReturnsAfterADay(int off) {
-        stage.rule("aggregate: true");
-        stage.run(keyed(ONE_MORE, 1));
-        stage.after(DAY.plusNanos(off), keyed(ONE_MORE, 1));
+    @BoundaryOffsets
+    void reusesIdempotencyKeyNearEndOfRetention(int offset) {
+        stage.setRule("aggregate: true");
+        stage.run(withIdempotencyKey(INCREMENT, 1));
+        stage.runAfter(DAY.plusNanos(offset), withIdempotencyKey(INCREMENT, 1));
     }
 
-    @AroundTheLimit
-    void refusalsFillTheirTableAfterADay(int off) {
-        stage.run(new Command.NoteRefusal(JOB, "because", "host:1"));
-        stage.after(DAY.plusNanos(off));
-        stage.times(525, i -> new Command.NoteRefusal(key("job" + i / 21, "n", "n" + i), "because", "host:1"));
+    @BoundaryOffsets
+    void overflowsRefusedPushTableAfterOneDay(int offset) {
+        stage.run(new Command.RecordRefusal(JOB, "because", "host:1"));
+        stage.runAfter(DAY.plusNanos(offset));
+        stage.runBatched(525, i -> new Command.RecordRefusal(key("job" + i / 21, "n", "n" + i), "because", "host:1"));
     }
 
-    @AroundTheLimit
-    void aSenderIsSilentForAnHour(int off) {
+    @BoundaryOffsets
+    void shrinksSenderTableWithSenderInactiveForOneHour(int offset) {
         stage.export("quiet", 0);
-        stage.after(Duration.ofHours(1).plusNanos(off));
+        stage.runAfter(Duration.ofHours(1).plusNanos(offset));
         IntStream.range(1, 4).forEach(i -> stage.export("busy", i));
-        shrinkTo(new TableQuota(0, stage.replica.view().history().senders().bytes() - 1, 0));
+        shrinkTablesTo(new TableQuota(0, stage.replica.view().history().senders().bytes() - 1, 0));
     }
 
     @Test
-    void theQuotaShrinksByMoreThanOneEntryCanForget() {
-        stage.rule("aggregate: true");
-        stage.times(3500, i -> keyed(ONE_MORE, i));
-        stage.times(1400, i -> i % 2 == 0 ? post(key("job" + i), "m 1") : new Command.Delete(key("job" + (i - 1))));
+    void shrinksTablesAcrossSeveralLogEntries() {
+        stage.setRule("aggregate: true");
+        stage.runBatched(3500, i -> withIdempotencyKey(INCREMENT, i));
+        stage.runBatched(1400, i -> i % 2 == 0 ? post(key("job" + i), "m 1") : new Command.Delete(key("job" + (i - 1))));
         IntStream.range(0, 300).forEach(i -> stage.export("job" + i % 20, i));
-        shrinkTo(new TableQuota(2000, 2000, 10));
+        shrinkTablesTo(new TableQuota(2000, 2000, 10));
         stage.export("job0", 0);
-        stage.run(keyed(ONE_MORE, 0));
+        stage.run(withIdempotencyKey(INCREMENT, 0));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"9s", "11s", "199s", "201s"})
-    void theExpiryClockTakesItsLongestStep(String expiry) {
-        stage.rule("expire_after: " + expiry);
-        stage.expire();
+    void advancesExpiryClockByMaxIncrementForVariousTtls(String expiry) {
+        stage.setRule("expire_after: " + expiry);
+        stage.expireGroups();
     }
 
-    @AroundTheLimit
-    void rulesAreSetIfTheyHaveAVersion(int off) {
-        stage.rule("grace: 1h");
-        Command change = new Command.SetRules(Rules.NONE, OptionalLong.of(1L + off));
+    @BoundaryOffsets
+    void setsRulesWithMatchingAndMismatchedExpectedVersion(int offset) {
+        stage.setRule("grace: 1h");
+        Command change = new Command.SetRules(Rules.NONE, OptionalLong.of(1L + offset));
         stage.run(change, change);
     }
 
-    private void shrinkTo(TableQuota quota) {
+    private void shrinkTablesTo(TableQuota quota) {
         stage.replica.limitTables(quota);
-        stage.replica.workOffBacklog();
+        stage.replica.drainBacklog();
     }
 }

@@ -9,7 +9,7 @@ import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.PushCommands;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.StoreLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,18 +23,18 @@ public final class TestPushes {
 
     /** Returns a grouping key with the given job and additional labels, passed as alternating names and values. */
     public static GroupingKey key(String job, String... labels) {
-        Map<String, String> all = new TreeMap<>(Map.of("job", job));
+        Map<String, String> labelMap = new TreeMap<>(Map.of("job", job));
         for (int i = 0; i < labels.length; i += 2) {
-            all.put(labels[i], labels[i + 1]);
+            labelMap.put(labels[i], labels[i + 1]);
         }
-        return GroupingKey.of(all);
+        return GroupingKey.of(labelMap);
     }
 
     public static PushedFamily family(String name, MetricType type, PushedMetric... metrics) {
         return new PushedFamily(FamilyMetadata.of(name, type), List.of(metrics));
     }
 
-    public static PushedFamily described(String name, String help, PushedMetric... metrics) {
+    public static PushedFamily gaugeWithHelp(String name, String help, PushedMetric... metrics) {
         return new PushedFamily(
                 new FamilyMetadata(name, MetricType.GAUGE, Optional.of(help), Optional.empty()), List.of(metrics));
     }
@@ -49,22 +49,22 @@ public final class TestPushes {
     }
 
     public static Command put(GroupingKey key, PushedFamily... families) {
-        return command(key, Command.Scope.GROUP, PushRules.CHECKED, "test", families);
+        return command(key, Command.Scope.GROUP, PushPolicy.CHECKED, "test", families);
     }
 
     public static Command post(GroupingKey key, PushedFamily... families) {
-        return command(key, Command.Scope.NAMED_FAMILIES, PushRules.CHECKED, "test", families);
+        return command(key, Command.Scope.NAMED_FAMILIES, PushPolicy.CHECKED, "test", families);
     }
 
     public static Command putUnchecked(GroupingKey key, PushedFamily... families) {
-        return command(key, Command.Scope.GROUP, PushRules.UNCHECKED, "test", families);
+        return command(key, Command.Scope.GROUP, PushPolicy.UNCHECKED, "test", families);
     }
 
     /** Builds the command for a push, which must be within the push size limits. */
     public static Command command(
-            GroupingKey key, Command.Scope scope, PushRules rules, String source, PushedFamily... families) {
+            GroupingKey key, Command.Scope scope, PushPolicy rules, String source, PushedFamily... families) {
         try {
-            return PushCommands.command(key, List.of(families), scope, rules, source);
+            return PushCommands.buildCommand(key, List.of(families), scope, rules, source);
         } catch (LimitExceededException e) {
             throw new IllegalArgumentException(e);
         }

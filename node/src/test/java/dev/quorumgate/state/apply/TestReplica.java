@@ -11,7 +11,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class TestReplica {
     private static final long STEPS_MAX = 1_900_000;
 
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
-    private static final long ALLOCATED_BYTES_OF_ANY_ENTRY = 8 << 20;
+    private static final long ALLOCATED_BYTES_BASE = 8 << 20;
 
     /** The fuzzer and the coverage agent rewrite each class while it is loaded, which allocates far more than an entry. */
     private static final boolean IS_INSTRUMENTED = System.getenv("JAZZER_FUZZ") != null
@@ -56,7 +56,7 @@ public final class TestReplica {
     public static StateView viewWith(List<? extends Command> pushes) {
         TestReplica replica = new TestReplica();
         replica.timeNanos = 1;
-        replica.store(pushes);
+        replica.applyAll(pushes);
         return replica.view;
     }
 
@@ -70,18 +70,18 @@ public final class TestReplica {
     }
 
     /** Returns the work units counted since the previous call. */
-    long takeSteps() {
-        long taken = steps;
+    long getAndResetWork() {
+        long work = steps;
         steps = 0;
-        return taken;
+        return work;
     }
 
-    public void pass(Duration time) {
+    public void advanceTime(Duration time) {
         timeNanos += time.toNanos();
     }
 
-    public void useFormat(int next) {
-        format = next;
+    public void useFormat(int newFormat) {
+        format = newFormat;
     }
 
     /** Raises the per-entry work limit to allow requests of many megabytes. */
@@ -93,21 +93,21 @@ public final class TestReplica {
         trashBytesMax = bytes;
     }
 
-    void limitTables(TableQuota next) {
-        quota = next;
+    void limitTables(TableQuota newQuota) {
+        quota = newQuota;
     }
 
     /** Sets an action to run between the log entries of a multi-entry command. */
-    void betweenSteps(Consumer<Command> action) {
+    void runBetweenEntries(Consumer<Command> action) {
         beforeLaterStep = action;
     }
 
     /** Simulates a restart by rebuilding the state as a node would load it from a snapshot. */
     public void restart() {
-        view = Views.restored(view);
+        view = TestStateViews.rebuild(view);
     }
 
-    void continueWith(StateView loaded) {
+    void setView(StateView loaded) {
         view = loaded;
     }
 
@@ -121,34 +121,34 @@ public final class TestReplica {
     }
 
     /** Applies commands in as few log entries as the work limits allow, and asserts that all are accepted. */
-    public void store(List<? extends Command> commands) {
+    public void applyAll(List<? extends Command> commands) {
         for (int i = 0; i < commands.size(); i += 500) {
-            List<Command> waiting = List.copyOf(commands.subList(i, Math.min(i + 500, commands.size())));
-            while (!waiting.isEmpty()) {
-                List<Outcome> outcomes = entry(waiting);
+            List<Command> pending = List.copyOf(commands.subList(i, Math.min(i + 500, commands.size())));
+            while (!pending.isEmpty()) {
+                List<Outcome> outcomes = applyEntry(pending);
                 List<Command> deferred = new ArrayList<>();
-                for (int j = 0; j < waiting.size(); j++) {
+                for (int j = 0; j < pending.size(); j++) {
                     if (outcomes.get(j) instanceof Outcome.Deferred) {
-                        deferred.add(waiting.get(j));
+                        deferred.add(pending.get(j));
                     } else {
                         assertThat(outcomes.get(j)).isInstanceOf(Outcome.Accepted.class);
                     }
                 }
-                assertThat(deferred.size()).as("deferred commands").isLessThan(waiting.size());
-                waiting = deferred;
+                assertThat(deferred.size()).as("deferred commands").isLessThan(pending.size());
+                pending = deferred;
             }
         }
     }
 
     /** Completes all paused commands, as the leader does when no node resumes them. */
-    public void workOffBacklog() {
-        BacklogResumer watch = new BacklogResumer(this::view, this::append, () -> true, () -> quota);
-        watch.run();
-        watch.run();
+    public void drainBacklog() {
+        BacklogResumer resumer = new BacklogResumer(this::view, this::append, () -> true, () -> quota);
+        resumer.run();
+        resumer.run();
     }
 
     /** Applies the commands as a single log entry, and returns their outcomes. */
-    public List<Outcome> entry(List<Command> commands) {
+    public List<Outcome> applyEntry(List<Command> commands) {
         Batch batch = new Batch(
                 view.position().appliedIndex() + 1,
                 timeNanos,
@@ -158,19 +158,19 @@ public final class TestReplica {
                 quota,
                 List.of());
         long before = THREADS.getCurrentThreadAllocatedBytes();
-        StateTransition step = LogTap.apply(this, view, batch);
+        StateTransition transition = LogTap.apply(this, view, batch);
         long allocated = IS_INSTRUMENTED ? 0 : THREADS.getCurrentThreadAllocatedBytes() - before;
-        assertThat(step.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
+        assertThat(transition.steps()).as("steps of entry %d", batch.index()).isLessThanOrEqualTo(stepsMax);
         assertThat(allocated)
-                .as("bytes that entry %d allocates in %d steps", batch.index(), step.steps())
-                .isLessThan(ALLOCATED_BYTES_OF_ANY_ENTRY + ALLOCATED_BYTES_PER_STEP * step.steps());
+                .as("bytes that entry %d allocates in %d steps", batch.index(), transition.steps())
+                .isLessThan(ALLOCATED_BYTES_BASE + ALLOCATED_BYTES_PER_STEP * transition.steps());
         log.add(batch);
-        view = step.next();
-        steps += step.steps();
-        return step.outcomes();
+        view = transition.next();
+        steps += transition.steps();
+        return transition.outcomes();
     }
 
     public CompletableFuture<Outcome> append(Command command) {
-        return CompletableFuture.completedFuture(entry(List.of(command)).get(0));
+        return CompletableFuture.completedFuture(applyEntry(List.of(command)).get(0));
     }
 }

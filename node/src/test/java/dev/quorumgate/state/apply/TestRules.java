@@ -26,17 +26,17 @@ public final class TestRules {
     }
 
     /** Returns the first YAML block after a heading of the manual. */
-    public static String example(String page, String heading) throws IOException {
+    public static String readManualExample(String page, String heading) throws IOException {
         return Files.readString(Path.of("../docs", page))
                 .split("# " + heading + "\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
     }
 
     public static Command put(GroupingKey key, String text) {
-        return TestPushes.put(key, families(text));
+        return TestPushes.put(key, parseFamilies(text));
     }
 
-    static PushedFamily[] families(String text) {
+    static PushedFamily[] parseFamilies(String text) {
         try {
             return PushBody.of(text.getBytes(StandardCharsets.UTF_8))
                     .parse("", NameRules.LEGACY)

@@ -7,7 +7,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -55,22 +55,22 @@ class TotalsModelTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3})
-    void totalsEqualThoseOfTheModel(int seed) throws IOException {
+    void totalsMatchReferenceModel(int seed) throws IOException {
         Random random = new Random(seed);
         boolean expires = seed % 3 != 0;
-        totals.rule("aggregate: true, drop_labels: session" + (expires ? ", expire_series_after: 10s" : ""));
+        totals.setRule("aggregate: true, drop_labels: session" + (expires ? ", expire_series_after: 10s" : ""));
         for (int round = 0; round < 3; round++) {
             try (GroupStore store = GroupStore.open(directory.resolve("live"), "c")) {
-                StateView loaded = store.load().groups();
+                StateView loaded = store.load().view();
                 if (round > 0) {
-                    assertThat(Views.dump(loaded)).isEqualTo(Views.dump(totals.replica.view()));
-                    totals.replica.continueWith(loaded);
+                    assertThat(TestStateViews.dump(loaded)).isEqualTo(TestStateViews.dump(totals.replica.view()));
+                    totals.replica.setView(loaded);
                 }
                 for (int step = 0; step < 60; step++) {
-                    step(random, expires, seed % 2 == 0 ? 3 : 150);
+                    runRandomAction(random, expires, seed % 2 == 0 ? 3 : 150);
                     assertThat(totals.samples())
                             .as("step %d", step)
-                            .hasSameElementsAs(expected())
+                            .hasSameElementsAs(expectedSamples())
                             .doesNotHaveDuplicates();
                     if (random.nextInt(4) == 0) {
                         store.write(totals.replica.view());
@@ -78,12 +78,12 @@ class TotalsModelTest {
                 }
                 store.checkpoint(totals.replica.view(), 1, directory.resolve("snapshot" + round));
             }
-            WorkingCopy.make(Optional.of(directory.resolve("snapshot" + round)), directory.resolve("live"));
+            WorkingCopy.create(Optional.of(directory.resolve("snapshot" + round)), directory.resolve("live"));
         }
-        assertThat(replayed().position()).isEqualTo(totals.replica.view().position());
+        assertThat(replayLog().position()).isEqualTo(totals.replica.view().position());
     }
 
-    private void step(Random random, boolean expires, int releases) {
+    private void runRandomAction(Random random, boolean expires, int labelValueCount) {
         switch (random.nextInt(10)) {
             case 0 ->
                 delete(
@@ -92,28 +92,28 @@ class TotalsModelTest {
             case 1 -> restore(random.nextBoolean() ? trash.pollFirstEntry() : trash.pollLastEntry());
             case 2, 3 -> {
                 int seconds = random.nextInt(6);
-                totals.pass(seconds);
+                totals.advanceSeconds(seconds);
                 now += seconds;
                 model.values().removeIf(total -> expires && now - total.pushedAt > EXPIRY_SECONDS);
             }
-            default -> push(random, releases);
+            default -> push(random, labelValueCount);
         }
     }
 
-    private void push(Random random, int releases) {
-        boolean isFaulty = random.nextInt(8) == 0;
+    private void push(Random random, int labelValueCount) {
+        boolean isInvalid = random.nextInt(8) == 0;
         List<String> lines = new ArrayList<>(random.nextBoolean() ? List.of("# TYPE h histogram") : List.of());
         List<Map.Entry<String, Total>> added = new ArrayList<>();
         for (int i = 1 + random.nextInt(random.nextBoolean() ? 2 : 40); i > 0; i--) {
-            String kept = "a=\"" + random.nextInt(releases) + "\"";
-            String sent = kept + ",session=\"" + i + "\"" + (random.nextBoolean() ? ",code=\"\"" : "");
+            String keptLabels = "a=\"" + random.nextInt(labelValueCount) + "\"";
+            String sentLabels = keptLabels + ",session=\"" + i + "\"" + (random.nextBoolean() ? ",code=\"\"" : "");
             long value = random.nextInt(5);
-            String name = random.nextBoolean() || (isFaulty && i == 1) ? "h" : "c_total";
+            String name = random.nextBoolean() || (isInvalid && i == 1) ? "h" : "c_total";
             Map<String, Long> samples = new TreeMap<>();
-            Map<String, Long> shapes = name.equals("h")
+            Map<String, Long> templates = name.equals("h")
                     ? new TreeMap<>(Map.of(
                             "h_bucket{#,le=\"1\"}",
-                            isFaulty ? value + 2 : value,
+                            isInvalid ? value + 2 : value,
                             "h_bucket{#,le=\"+Inf\"}",
                             value + 1,
                             "h_count{#}",
@@ -121,20 +121,20 @@ class TotalsModelTest {
                             "h_sum{#}",
                             3L))
                     : Map.of("c_total{#}", value);
-            shapes.forEach((shape, number) -> {
-                samples.put(shape.replace("#", kept), number);
-                if (!shape.startsWith("h_count") || random.nextBoolean()) {
-                    lines.add(shape.replace("#", sent) + " " + number);
+            templates.forEach((template, number) -> {
+                samples.put(template.replace("#", keptLabels), number);
+                if (!template.startsWith("h_count") || random.nextBoolean()) {
+                    lines.add(template.replace("#", sentLabels) + " " + number);
                 }
             });
-            added.add(Map.entry(name + kept, new Total(samples, now)));
+            added.add(Map.entry(name + keptLabels, new Total(samples, now)));
         }
         GroupingKey sender = random.nextBoolean() ? KEY : TestPushes.key("a", "zone", "");
 
         assertThat(totals.push(sender, String.join(";", lines)))
-                .isInstanceOf(isFaulty ? Outcome.Rejected.class : Outcome.Accepted.class);
+                .isInstanceOf(isInvalid ? Outcome.Rejected.class : Outcome.Accepted.class);
 
-        if (!isFaulty) {
+        if (!isInvalid) {
             added.forEach(series -> model.merge(series.getKey(), series.getValue(), Total::plus));
         }
     }
@@ -146,7 +146,7 @@ class TotalsModelTest {
             Outcome.SeriesChanged outcome = totals.delete(KEY, name, labels);
             assertThat(outcome.series()).isEqualTo(deleted.size());
             model.keySet().removeAll(deleted.keySet());
-            trash.put(outcome.deletion(), deleted);
+            trash.put(outcome.deletionId(), deleted);
         }
     }
 
@@ -158,14 +158,14 @@ class TotalsModelTest {
         }
     }
 
-    private List<String> expected() {
+    private List<String> expectedSamples() {
         List<String> lines = new ArrayList<>();
         model.values().forEach(total -> total.samples.forEach((sample, value) -> lines.add(sample + " " + value)));
         return lines;
     }
 
     /** Applies the log from its beginning, as another node would read it. */
-    private StateView replayed() throws IOException {
+    private StateView replayLog() throws IOException {
         StateView view = StateView.EMPTY;
         for (Batch batch : totals.replica.log()) {
             byte[] entry = CommandCodec.encode(

@@ -29,7 +29,7 @@ final class TotalsReplica {
     private final Expirer expirer = new Expirer(replica::view, this::append, () -> true, () -> nanoTime);
 
     /** Replaces the rules with a single rule that applies the given YAML settings to all groups. */
-    void rule(String settings) {
+    void setRule(String settings) {
         replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
         expirer.run();
     }
@@ -46,10 +46,10 @@ final class TotalsReplica {
     }
 
     /** Advances the clock, running the leader's expiry task once per second. */
-    void pass(int seconds) {
+    void advanceSeconds(int seconds) {
         for (int i = 0; i < seconds; i++) {
             nanoTime += Duration.ofSeconds(1).toNanos();
-            replica.pass(Duration.ofSeconds(1));
+            replica.advanceTime(Duration.ofSeconds(1));
             expirer.run();
         }
     }
@@ -63,14 +63,14 @@ final class TotalsReplica {
      * empty.
      */
     Outcome.SeriesChanged delete(GroupingKey key, String name, String labels) {
-        SeriesChangeBuilder choice = new SeriesChangeBuilder(key);
+        SeriesChangeBuilder change = new SeriesChangeBuilder(key);
         MetricFamily family = replica.view().family(key, name).orElseThrow().family();
         if (labels.isEmpty()) {
-            choice.addAll(family);
+            change.addFamily(family);
         } else {
-            choice.add(family, metric -> Label.format(metric.labels()).contains(labels));
+            change.addMatching(family, metric -> Label.format(metric.labels()).contains(labels));
         }
-        return (Outcome.SeriesChanged) replica.run(choice.command(Command.SeriesAction.DELETE));
+        return (Outcome.SeriesChanged) replica.run(change.build(Command.SeriesAction.DELETE));
     }
 
     Outcome restore(GroupingKey key, long deletion) {

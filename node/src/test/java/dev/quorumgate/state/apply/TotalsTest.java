@@ -42,8 +42,8 @@ class TotalsTest {
             gauges: {'process_*': last, '*_peak_*': max, process_x: min, '*': sum} | g 6;a_peak_b 6;process_f 6;process_x 1 | g 2;a_peak_b 2;process_f 2;process_x 2 | a_peak_b 6;g 8;process_f 2;process_x 1
             `` | c_total 1e16 | c_total 1000001 | c_total 1.0000000001e+16
             """)
-    void addsUp(String settings, String first, String second, String expected) {
-        totals.rule("aggregate: true, " + settings);
+    void aggregatesPushesAccordingToRule(String settings, String first, String second, String expected) {
+        totals.setRule("aggregate: true, " + settings);
 
         assertThat(List.of(totals.push(KEY, first), totals.push(KEY, second)))
                 .allMatch(Outcome.Accepted.class::isInstance);
@@ -64,8 +64,8 @@ class TotalsTest {
             h_bucket{le="one"} 1                                                    | not a number
             big_total 1                                                             | too few digits to grow by 1
             """)
-    void refusesWhatWouldSpoilATotal(String push, String reason) {
-        totals.rule("aggregate: true");
+    void rejectsInvalidIncrements(String push, String reason) {
+        totals.setRule("aggregate: true");
         totals.push(KEY, "# TYPE h histogram;h_bucket{le=\"1\"} 2;h_sum 1;h_count 2;big_total 9007199254740992");
         List<String> before = totals.samples();
 
@@ -83,15 +83,15 @@ class TotalsTest {
             x 1;# TYPE o_total counter;o_total 1;# TYPE o_created gauge;o_created 1.7e9    | o_created was taken for the creation time
             x 1;# TYPE named counter;named 1                                               | named is a counter
             """)
-    void saysHowAnAmbiguousMetricWasTreated(String push, String hint) {
-        totals.rule("aggregate: true, gauges: {named: last}");
+    void returnsHintForAmbiguousMetric(String push, String hint) {
+        totals.setRule("aggregate: true, gauges: {named: last}");
 
         assertThat(totals.push(KEY, push).toString()).contains(hint);
     }
 
     @Test
-    void emptyAndDroppedGroupingLabelsMakeNoFurtherGroup() {
-        totals.rule("aggregate: true, drop_labels: session");
+    void emptyAndDroppedGroupingLabelsCreateNoExtraGroup() {
+        totals.setRule("aggregate: true, drop_labels: session");
 
         totals.push(TestPushes.key("a", "instance", ""), "c_total 1");
         totals.push(TestPushes.key("a", "zone", ""), "c_total 2");
@@ -103,14 +103,14 @@ class TotalsTest {
     }
 
     @Test
-    void format6KeepsItsResultsAndTheLeaderMergesThemLater() {
-        List<Command> old = List.of(
+    void leaderMergesFormat6TotalsThatDifferByEmptyLabels() {
+        List<Command> format6Commands = List.of(
                 TestRules.set("rules: [{match: '{}', aggregate: true, gauges: {'g*': sum}}]"),
                 TotalsReplica.post(KEY, "c_total{code=\"\"} 5;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(KEY, "c_total 3;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(TestPushes.key("a", "zone", ""), "c_total 2;d_total 1"));
-        replica.continueWith(
-                CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, old, LogFormat.RULES, OptionalLong.of(0)))
+        replica.setView(
+                CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, format6Commands, LogFormat.RULES, OptionalLong.of(0)))
                         .next());
         assertThat(totals.samples())
                 .containsExactly(
@@ -132,48 +132,48 @@ class TotalsTest {
     }
 
     @Test
-    void aKeyCountsOnlyWhilePushesAreAddedUp() {
+    void idempotencyKeyAppliesOnlyToAggregatedPushes() {
         UUID id = new UUID(1, 2);
         Command.Push push = TotalsReplica.post(KEY, "c_total 1");
-        totals.rule("aggregate: true");
+        totals.setRule("aggregate: true");
         totals.push(KEY, "c_total 5");
         replica.run(new Command.KeyedPush(push, id));
         replica.run(new Command.Request(push, List.of(), Optional.of(id)));
         assertThat(totals.samples()).containsExactly("c_total 6");
 
-        totals.rule("aggregate: false");
+        totals.setRule("aggregate: false");
         replica.run(new Command.Request(push, List.of(), Optional.of(id)));
 
         assertThat(totals.samples()).containsExactly("c_total 1");
     }
 
     @Test
-    void anImportIsAddedToTotalsOnRequestAndOnce() {
-        totals.rule("aggregate: true");
+    void importIsAddedToTotalsOnceAndOnlyIfRequested() {
+        totals.setRule("aggregate: true");
         totals.push(KEY, "c_total 1");
 
-        assertThat(imported(5, false)).contains(Hint.OwnTotals.KEPT);
-        assertThat(imported(5, true)).contains(Hint.OwnTotals.ADDED_TO);
-        assertThat(imported(5, true)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
+        assertThat(importCounter(5, false)).contains(Hint.OwnTotals.KEPT);
+        assertThat(importCounter(5, true)).contains(Hint.OwnTotals.ADDED_TO);
+        assertThat(importCounter(5, true)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
         assertThat(totals.samples()).containsExactly("c_total 101");
 
-        totals.pass(1);
-        assertThat(imported(Long.MAX_VALUE, false)).contains(Hint.OwnTotals.REPLACED);
-        totals.pass(1);
-        assertThat(imported(Long.MAX_VALUE, true)).isEmpty();
+        totals.advanceSeconds(1);
+        assertThat(importCounter(Long.MAX_VALUE, false)).contains(Hint.OwnTotals.REPLACED);
+        totals.advanceSeconds(1);
+        assertThat(importCounter(Long.MAX_VALUE, true)).isEmpty();
         assertThat(totals.samples()).containsExactly("c_total 100");
     }
 
     @ParameterizedTest
     @CsvSource({"zone, '', false", "session, 7, true"})
-    void anImportThatEndsInAnotherGroupCountsOnce(String label, String value, boolean adds) {
+    void importMergedIntoAnotherGroupCountsOnce(String label, String value, boolean addToTotals) {
         GroupingKey source = TestPushes.key("a", label, value);
-        totals.rule("aggregate: true, drop_labels: session");
+        totals.setRule("aggregate: true, drop_labels: session");
         totals.push(KEY, "c_total 1;level 9");
 
-        for (boolean isAdded : List.of(adds, false, true)) {
+        for (boolean isAdded : List.of(addToTotals, false, true)) {
             replica.run(TotalsReplica.post(source, "c_total 100;level 5")
-                    .importedWith(new Command.Times(5, 0, false, isAdded)));
+                    .asImport(new Command.ImportMetadata(5, 0, false, isAdded)));
             totals.mergeEmptyLabels();
         }
 
@@ -181,7 +181,7 @@ class TotalsTest {
     }
 
     @Test
-    void aTotalThatCannotBeMergedDoesNotHoldUpTheOthers() {
+    void unmergeableTotalDoesNotBlockMergingOtherTotals() {
         String histogram = "h_bucket{L,le=\"+Inf\"} 1;h_count{L} 1;h_sum{L} B;";
         StringBuilder text = new StringBuilder("# TYPE h histogram;");
         for (String series : List.of("p=\"1\" 1", "c=\"\",p=\"1\" NaN", "p=\"2\" 1", "c=\"\",p=\"2\" 1")) {
@@ -190,7 +190,7 @@ class TotalsTest {
         }
         totals.replica.run(TestRules.set("rules: []"));
         assertThat(totals.push(KEY, text.toString())).isEqualTo(Outcome.ACCEPTED);
-        totals.rule("aggregate: true");
+        totals.setRule("aggregate: true");
 
         totals.mergeEmptyLabels();
 
@@ -201,20 +201,20 @@ class TotalsTest {
 
     @ParameterizedTest
     @CsvSource({"false, APART, 3", "true, ADDED_TO, 1"})
-    void anImportWithDroppedLabelsIsAddedOrReported(boolean adds, Hint.OwnTotals hint, int series) {
-        totals.rule("aggregate: true, drop_labels: id");
+    void importWithDroppedLabelsIsAggregatedOrReportedAsSeparate(boolean addToTotals, Hint.OwnTotals hint, int series) {
+        totals.setRule("aggregate: true, drop_labels: id");
 
         Outcome outcome = replica.run(TotalsReplica.post(KEY, "c_total{id=\"1\"} 7;c_total{id=\"2\"} 3")
-                .importedWith(new Command.Times(5, 0, false, adds)));
+                .asImport(new Command.ImportMetadata(5, 0, false, addToTotals)));
         totals.push(KEY, "c_total 1");
 
         assertThat(outcome).isEqualTo(new Outcome.Accepted(0, Optional.of(hint)));
-        assertThat(totals.samples()).hasSize(series).contains(adds ? "c_total 11" : "c_total 1");
+        assertThat(totals.samples()).hasSize(series).contains(addToTotals ? "c_total 11" : "c_total 1");
     }
 
     @Test
-    void aPatternOfGaugesLeavesUntypedTotalsAlone() {
-        totals.rule("aggregate: true, gauges: {'p_*': last, p_b_total: last}");
+    void gaugeWildcardIgnoresUntypedMetricsWithTotalSuffix() {
+        totals.setRule("aggregate: true, gauges: {'p_*': last, p_b_total: last}");
 
         totals.push(KEY, "p_a_total 5;p_b_total 5");
         totals.push(KEY, "p_a_total 3;p_b_total 3");
@@ -222,9 +222,9 @@ class TotalsTest {
         assertThat(totals.samples()).containsExactly("p_a_total 8", "p_b_total 3");
     }
 
-    private Optional<Hint> imported(long pushedAtNanos, boolean adds) {
+    private Optional<Hint> importCounter(long pushedAtNanos, boolean addToTotals) {
         Command push =
-                TotalsReplica.post(KEY, "c_total 100").importedWith(new Command.Times(pushedAtNanos, 0, false, adds));
+                TotalsReplica.post(KEY, "c_total 100").asImport(new Command.ImportMetadata(pushedAtNanos, 0, false, addToTotals));
         return ((Outcome.Accepted) replica.run(push)).hint();
     }
 }

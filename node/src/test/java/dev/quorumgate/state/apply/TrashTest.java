@@ -15,7 +15,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
@@ -39,9 +39,9 @@ class TrashTest {
     private static final GroupingKey B = key("b");
     private static final PushedFamily GAUGE = family("m", MetricType.GAUGE, metric(1));
 
-    private StateView groups = StateView.EMPTY;
+    private StateView view = StateView.EMPTY;
     private Duration time = Duration.ofDays(1);
-    private long room = Long.MAX_VALUE;
+    private long trashBytesMax = Long.MAX_VALUE;
 
     static List<Command> deletions() {
         return List.of(
@@ -54,42 +54,42 @@ class TrashTest {
 
     @ParameterizedTest
     @MethodSource("deletions")
-    void restoresAGroupWithItsTimes(Command deletion) {
-        apply(
+    void restoresGroupWithOriginalTimestamps(Command deletion) {
+        applyOnePerSecond(
                 put(A, GAUGE),
                 post(A, family("n", MetricType.COUNTER, metric(2))),
                 TestPushes.failure(A, "because"),
                 put(B, GAUGE));
-        StateView before = groups;
-        apply(deletion);
-        assertThat(groups.byKey().get(A)).isNull();
+        StateView before = view;
+        applyOnePerSecond(deletion);
+        assertThat(view.byKey().get(A)).isNull();
 
         assertThat(restore(A)).isEqualTo(new Outcome.Restored(1, 0, ""));
 
         for (String name : List.of("m", "n", "push_time_seconds", "push_failure_time_seconds")) {
             GroupFamily old = before.family(A, name).orElseThrow();
-            assertThat(groups.family(A, name).orElseThrow())
+            assertThat(view.family(A, name).orElseThrow())
                     .extracting(GroupFamily::family, GroupFamily::pushedAtNanos)
                     .containsExactly(old.family(), old.pushedAtNanos());
         }
-        assertThat(groups.history().jobs().get("a"))
+        assertThat(view.history().jobs().get("a"))
                 .isNotNull()
                 .isEqualTo(before.history().jobs().get("a"));
-        assertThat(groups.history().trash().byKey().get(A)).isNull();
+        assertThat(view.history().trash().byKey().get(A)).isNull();
     }
 
     @Test
-    void neverReplacesANewerPush() {
-        apply(put(A, GAUGE), new Command.Wipe(), put(A));
-        long digest = groups.digest(A);
+    void restoreDoesNotOverwriteNewerPush() {
+        applyOnePerSecond(put(A, GAUGE), new Command.Wipe(), put(A));
+        long digest = view.groupDigest(A);
 
         assertThat(restore(A).reason()).contains("pushed again");
-        assertThat(groups.digest(A)).isEqualTo(digest);
+        assertThat(view.groupDigest(A)).isEqualTo(digest);
     }
 
     @Test
-    void aRefusedPushNeitherBlocksNorReplacesTheDeletedGroup() {
-        apply(
+    void refusedPushDoesNotPreventRestoringDeletedGroup() {
+        applyOnePerSecond(
                 put(A, GAUGE),
                 new Command.Wipe(),
                 TestPushes.failure(A, "x"),
@@ -97,128 +97,128 @@ class TrashTest {
                 TestPushes.failure(A, "y"));
 
         assertThat(restore(A).groups()).isOne();
-        assertThat(groups.family(A, "m")).isPresent();
+        assertThat(view.family(A, "m")).isPresent();
     }
 
     @Test
-    void aConflictingGroupStaysInTheTrash() {
-        apply(put(A, GAUGE), put(B), new Command.Wipe(), put(key("c"), family("m", MetricType.COUNTER, metric(1))));
+    void restoreLeavesConflictingGroupInTrash() {
+        applyOnePerSecond(put(A, GAUGE), put(B), new Command.Wipe(), put(key("c"), family("m", MetricType.COUNTER, metric(1))));
 
         Outcome.Restored result = restore(A, B);
 
         assertThat(result.groups()).isOne();
         assertThat(result.reason()).contains("{job=\"a\"}", "counter");
-        assertThat(groups.byKey().get(A)).isNull();
-        apply(new Command.Delete(key("c")));
+        assertThat(view.byKey().get(A)).isNull();
+        applyOnePerSecond(new Command.Delete(key("c")));
         assertThat(restore(A).groups()).isOne();
     }
 
     @Test
-    void aRestoreRespectsTheLimitsOfTheStore() {
-        apply(
+    void restoreRespectsGroupLimit() {
+        applyOnePerSecond(
                 put(A),
                 put(B),
                 new Command.Wipe(),
                 new Command.Restore(List.of(A, B), true, new StoreLimits(1, StoreLimits.NONE)));
 
-        assertThat(groups.byKey().size()).isOne();
+        assertThat(view.byKey().size()).isOne();
     }
 
     @Test
-    void forgetsAGroupAndItsJobAfterADay() {
-        apply(put(A), put(B), new Command.Wipe());
+    void purgesGroupAndJobHistoryAfterOneDay() {
+        applyOnePerSecond(put(A), put(B), new Command.Wipe());
         time = time.plusHours(23);
         assertThat(restore(A).groups()).isOne();
 
         time = time.plusHours(1);
 
         assertThat(restore(B).reason()).contains("not in the trash");
-        assertThat(groups.history().jobs().get("a")).isNotNull();
-        assertThat(groups.history().jobs().get("b")).isNull();
+        assertThat(view.history().jobs().get("a")).isNotNull();
+        assertThat(view.history().jobs().get("b")).isNull();
     }
 
     @Test
-    void theOldestDeletionMakesRoom() {
-        apply(put(A, GAUGE), put(B, GAUGE), new Command.Delete(B));
-        room = groups.history().trash().bytes();
+    void evictsOldestDeletionWhenFull() {
+        applyOnePerSecond(put(A, GAUGE), put(B, GAUGE), new Command.Delete(B));
+        trashBytesMax = view.history().trash().bytes();
 
-        apply(new Command.Delete(A));
+        applyOnePerSecond(new Command.Delete(A));
 
         assertThat(restore(B).groups()).isZero();
         assertThat(restore(A).groups()).isOne();
     }
 
     @Test
-    void aGroupThatCannotFitDisplacesNothing() {
-        apply(put(A, GAUGE), put(B), new Command.Delete(B));
-        room = groups.history().trash().bytes();
+    void groupLargerThanTrashEvictsNothing() {
+        applyOnePerSecond(put(A, GAUGE), put(B), new Command.Delete(B));
+        trashBytesMax = view.history().trash().bytes();
 
-        apply(new Command.Delete(A));
+        applyOnePerSecond(new Command.Delete(A));
 
         assertThat(restore(A).groups()).isZero();
         assertThat(restore(B).groups()).isOne();
     }
 
     @Test
-    void onlyADeletionAppliesASmallerSize() {
-        apply(put(A, GAUGE), new Command.Wipe());
-        room = 0;
+    void lowerSizeLimitEvictsNothingUntilGroupIsDeleted() {
+        applyOnePerSecond(put(A, GAUGE), new Command.Wipe());
+        trashBytesMax = 0;
 
-        apply(new Command.Wipe(), new Command.Delete(B), put(B));
+        applyOnePerSecond(new Command.Wipe(), new Command.Delete(B), put(B));
 
         assertThat(restore(A).groups()).isOne();
     }
 
     @Test
-    void nothingRemainsWithoutRoom() {
-        apply(put(A, GAUGE), put(B), new Command.Delete(B));
-        room = 0;
+    void wipeWithZeroSizeLimitLeavesEmptyState() {
+        applyOnePerSecond(put(A, GAUGE), put(B), new Command.Delete(B));
+        trashBytesMax = 0;
 
-        apply(new Command.Wipe());
+        applyOnePerSecond(new Command.Wipe());
 
-        assertThat(groups.history().isEmpty()).isTrue();
-        assertThat(groups.position().stateHash()).isZero();
+        assertThat(view.history().isEmpty()).isTrue();
+        assertThat(view.position().stateHash()).isZero();
     }
 
     @Test
     void restoresManyGroupsInSeveralCommands() {
         List<GroupingKey> keys =
                 IntStream.range(0, 1200).mapToObj(i -> key("j" + i)).toList();
-        keys.forEach(each -> apply(put(each, GAUGE)));
-        apply(new Command.Wipe());
-        long index = groups.position().appliedIndex();
+        keys.forEach(each -> applyOnePerSecond(put(each, GAUGE)));
+        applyOnePerSecond(new Command.Wipe());
+        long index = view.position().appliedIndex();
 
         Outcome.Restored result = (Outcome.Restored)
-                MultiEntryCommandRunner.run(Command.Restore.of(keys, PushRules.CHECKED), this::append, this::append)
+                MultiEntryCommandRunner.run(Command.Restore.of(keys, PushPolicy.CHECKED), this::append, this::append)
                         .join();
 
         assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, ""));
-        assertThat(groups.position().appliedIndex()).isEqualTo(index + 3);
+        assertThat(view.position().appliedIndex()).isEqualTo(index + 3);
     }
 
     private Outcome.Restored restore(GroupingKey... keys) {
-        return (Outcome.Restored) apply(new Command.Restore(List.of(keys), true, StoreLimits.UNLIMITED));
+        return (Outcome.Restored) applyOnePerSecond(new Command.Restore(List.of(keys), true, StoreLimits.UNLIMITED));
     }
 
     private CompletableFuture<Outcome> append(Command command) {
-        return CompletableFuture.completedFuture(apply(command));
+        return CompletableFuture.completedFuture(applyOnePerSecond(command));
     }
 
-    private Outcome apply(Command... commands) {
-        Outcome last = Outcome.ACCEPTED;
+    private Outcome applyOnePerSecond(Command... commands) {
+        Outcome lastOutcome = Outcome.ACCEPTED;
         for (Command command : commands) {
             time = time.plusSeconds(1);
-            StateTransition step = CommandExecutor.apply(
-                    groups,
+            StateTransition transition = CommandExecutor.apply(
+                    view,
                     new Batch(
-                            groups.position().appliedIndex() + 1,
+                            view.position().appliedIndex() + 1,
                             time.toNanos(),
                             List.of(command),
                             LogFormat.HISTORY,
-                            OptionalLong.of(room)));
-            groups = step.next();
-            last = step.outcomes().get(0);
+                            OptionalLong.of(trashBytesMax)));
+            view = transition.next();
+            lastOutcome = transition.outcomes().get(0);
         }
-        return last;
+        return lastOutcome;
     }
 }

@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 /** Tests that an internally inconsistent push is rejected with a message that names the offending metrics. */
 class PushCommandsTest {
     @Test
-    void namesTheMetricThatHasATimestamp() {
-        PushedMetric timed = new PushedMetric(List.of(new Label("a", "b")), new byte[0], Optional.of("1234"), true);
+    void rejectionNamesMetricWithTimestamp() {
+        PushedMetric timestamped = new PushedMetric(List.of(new Label("a", "b")), new byte[0], Optional.of("1234"), true);
 
-        assertThat(refusal(TestPushes.put(
+        assertThat(rejectionReason(TestPushes.put(
                         TestPushes.key("j"),
                         TestPushes.family("n", MetricType.GAUGE, TestPushes.metric(1)),
-                        TestPushes.family("m", MetricType.GAUGE, TestPushes.metric(1), timed))))
+                        TestPushes.family("m", MetricType.GAUGE, TestPushes.metric(1), timestamped))))
                 .isEqualTo(
                         "pushed metrics must not have timestamps\n"
                                 + "metric \"m\" {a=\"b\"} has the timestamp 1234; send the value alone, or start the gateway with --push.drop-timestamps");
     }
 
     @Test
-    void doesNotDropTheLastDigitsOfANumberAsATimestamp() {
+    void rejectsSpaceSeparatedDigitsEvenWhenDroppingTimestamps() {
         PushedMetric metric = new PushedMetric(List.of(), TestPushes.metric(412).value(), Optional.of("870"), true);
 
         Command command = TestPushes.put(
@@ -38,8 +38,8 @@ class PushCommandsTest {
     }
 
     @Test
-    void namesBothMetricsThatCollide() {
-        assertThat(refusal(TestPushes.put(
+    void rejectionNamesBothCollidingSeries() {
+        assertThat(rejectionReason(TestPushes.put(
                         TestPushes.key("j", "a", "9"),
                         TestPushes.family(
                                 "m",
@@ -71,7 +71,7 @@ class PushCommandsTest {
                 .isEqualTo("{a=\"own\",b=\"grouping\",instance=\"\",job=\"j\",y=\"own\",z=\"grouping\"}");
     }
 
-    private static String refusal(Command command) {
+    private static String rejectionReason(Command command) {
         assertThat(command).isInstanceOf(Command.RecordFailure.class);
         return ((Command.RecordFailure) command).reason();
     }

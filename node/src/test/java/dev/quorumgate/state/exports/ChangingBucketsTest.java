@@ -1,9 +1,9 @@
 package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,11 +33,11 @@ class ChangingBucketsTest {
     private final ExportingJob etl = new ExportingJob();
 
     private List<Warning.Kind> observe(List<Double> bounds, int value) {
-        return etl.run(histogram("step", CUMULATIVE, buckets(bounds, List.of(value))));
+        return etl.exportNewRun(histogram("step", CUMULATIVE, histogramPoint(bounds, List.of(value))));
     }
 
     private void observeNative(Integer... values) {
-        etl.run(exponential("step", CUMULATIVE, exponentialBuckets(List.of(values))));
+        etl.exportNewRun(exponentialHistogram("step", CUMULATIVE, exponentialPoint(List.of(values))));
     }
 
     private Histogram total() {
@@ -46,12 +46,12 @@ class ChangingBucketsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3})
-    void eachBucketOnlyGrowsAndNeverByTooMuch(int seed) {
+    void bucketCountsAreMonotonicAndNeverOvercount(int seed) {
         Random random = new Random(seed);
         List<Integer> observed = new ArrayList<>();
         Map<Double, long[]> lastSeen = new HashMap<>();
         for (int i = 0; i < 150; i++) {
-            etl.after(random.nextInt(4) == 0 ? 4000 : 10);
+            etl.advanceClock(random.nextInt(4) == 0 ? 4000 : 10);
             observed.add(random.nextInt(40) - 5);
             observe(BOUNDS.get(random.nextInt(BOUNDS.size())), observed.get(i));
 
@@ -60,22 +60,22 @@ class ChangingBucketsTest {
                     .extracting(Bucket::getCumulativeCount)
                     .isSorted();
             for (Bucket bucket : total().getBucketList()) {
-                long[] now = {
+                long[] current = {
                     bucket.getCumulativeCount(),
                     observed.stream()
                             .filter(value -> value <= bucket.getUpperBound())
                             .count()
                 };
                 long[] before = lastSeen.getOrDefault(bucket.getUpperBound(), new long[2]);
-                assertThat(now[0] - before[0]).isBetween(0L, now[1] - before[1]);
-                lastSeen.put(bucket.getUpperBound(), now);
+                assertThat(current[0] - before[0]).isBetween(0L, current[1] - before[1]);
+                lastSeen.put(bucket.getUpperBound(), current);
             }
         }
-        assertThat(etl.job().failure()).isEmpty();
+        assertThat(etl.evaluateJob().failure()).isEmpty();
     }
 
     @Test
-    void newBoundsAppearAtOnceAndOldOnesLeaveAfterAnHour() {
+    void addsNewBoundsImmediatelyAndDropsStaleBoundsAfterOneHour() {
         observe(List.of(), 3);
         observe(List.of(5.0), 3);
         assertThat(observe(List.of(4.0), 3)).containsExactly(Warning.Kind.OTHER_BUCKETS);
@@ -83,7 +83,7 @@ class ChangingBucketsTest {
                 .extracting(Bucket::getCumulativeCount)
                 .containsExactly(1L, 3L, 3L);
 
-        etl.after(3600);
+        etl.advanceClock(3600);
         assertThat(observe(List.of(4.0), 3)).isEmpty();
         assertThat(total().getBucketList())
                 .extracting(Bucket::getUpperBound)
@@ -91,7 +91,7 @@ class ChangingBucketsTest {
     }
 
     @Test
-    void classicAndExponentialSendersShareATotal() {
+    void aggregatesClassicAndExponentialHistogramsTogether() {
         observe(BOUNDS.get(0), -7);
         observe(BOUNDS.get(0), 70);
         observeNative(0, 3, 7, -4);
@@ -109,13 +109,13 @@ class ChangingBucketsTest {
     }
 
     @Test
-    void theResolutionReturnsWithAResetAnHourAfterTheLastCoarseSender() {
+    void resetsToHighResolutionOneHourAfterLastCoarseExport() {
         observeNative(1, 2_000_000_000);
         observeNative(3);
         Histogram coarse = total();
         assertThat(coarse).returns(2, Histogram::getSchema).returns(3L, Histogram::getSampleCount);
 
-        etl.after(3600);
+        etl.advanceClock(3600);
         observeNative(3);
         assertThat(total()).returns(8, Histogram::getSchema).returns(1L, Histogram::getSampleCount);
         assertThat(total().getCreatedTimestamp()).isNotEqualTo(coarse.getCreatedTimestamp());
@@ -123,26 +123,26 @@ class ChangingBucketsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aSummaryAndAHistogramOfTwoJobsShareAName(boolean isSummaryFirst) {
-        Metric.Builder plain = histogram("step", CUMULATIVE, buckets(List.of(), List.of(100)));
+    void summaryAndHistogramOfDifferentJobsCanShareName(boolean isSummaryFirst) {
+        Metric.Builder bucketless = histogram("step", CUMULATIVE, histogramPoint(List.of(), List.of(100)));
         etl.export(
                 "service.name=other",
-                etl.after(0),
-                etl.after(1),
-                isSummaryFirst ? ExportingJob.summary("step") : plain);
+                etl.advanceClock(0),
+                etl.advanceClock(1),
+                isSummaryFirst ? ExportingJob.summary("step") : bucketless);
 
-        assertThat(etl.run(isSummaryFirst ? plain : ExportingJob.summary("step")))
+        assertThat(etl.exportNewRun(isSummaryFirst ? bucketless : ExportingJob.summary("step")))
                 .isEmpty();
         assertThat(total().getSampleSum()
                         + etl.node.total("etl", "step").getSummary().getSampleSum())
                 .isEqualTo(100);
         assertThat(observe(BOUNDS.get(0), 1)).hasSize(isSummaryFirst ? 1 : 0);
-        assertThat(etl.job().failure()).isEmpty();
+        assertThat(etl.evaluateJob().failure()).isEmpty();
     }
 
     @Test
-    void aSummaryBecomesAHistogramWhenItsOnlyJobSendsBuckets() {
-        etl.run(ExportingJob.summary("step"));
+    void summaryBecomesHistogramWhenItsOnlyJobSendsBuckets() {
+        etl.exportNewRun(ExportingJob.summary("step"));
         observe(BOUNDS.get(0), 1);
 
         assertThat(total().getBucketList())

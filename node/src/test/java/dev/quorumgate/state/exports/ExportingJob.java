@@ -35,19 +35,19 @@ final class ExportingJob {
      * Advances the clock and returns the new time in nanoseconds. The result is odd, to mimic a clock with nanosecond
      * resolution.
      */
-    long after(long seconds) {
-        node.replica.pass(Duration.ofSeconds(seconds));
-        node.replica.entry(List.of());
-        return node.latest().position().timeNanos() | 1;
+    long advanceClock(long seconds) {
+        node.replica.advanceTime(Duration.ofSeconds(seconds));
+        node.replica.applyEntry(List.of());
+        return node.latestView().position().timeNanos() | 1;
     }
 
-    void rule(String settings) {
+    void setRule(String settings) {
         node.replica.run(TestRules.set("rules: [{match: '{}', " + settings + "}]"));
     }
 
     /** Exports metrics from a new process, and returns the resulting warning kinds. */
-    List<Warning.Kind> run(Metric.Builder... metrics) {
-        return export("id=" + after(0), after(0), after(1), metrics);
+    List<Warning.Kind> exportNewRun(Metric.Builder... metrics) {
+        return export("id=" + advanceClock(0), advanceClock(0), advanceClock(1), metrics);
     }
 
     /**
@@ -93,16 +93,16 @@ final class ExportingJob {
                 .toList();
     }
 
-    double value(String name) {
+    double metricValue(String name) {
         var total = node.total("etl", name);
         return total.hasGauge()
                 ? total.getGauge().getValue()
                 : total.getCounter().getValue();
     }
 
-    Job job() {
-        Instant now = Instant.ofEpochSecond(0, after(0));
-        return JobList.of(new JobEvaluator(node.latest(), Permissions.ALL, now), "etl"::equals)
+    Job evaluateJob() {
+        Instant now = Instant.ofEpochSecond(0, advanceClock(0));
+        return JobList.of(new JobEvaluator(node.latestView(), Permissions.ALL, now), "etl"::equals)
                 .page(0, 1)
                 .get(0);
     }

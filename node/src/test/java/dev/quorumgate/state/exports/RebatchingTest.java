@@ -32,34 +32,34 @@ class RebatchingTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void changesNoValue(int seed) {
+    void splitMergedAndRetriedRequestsYieldSameValues(int seed) {
         Random random = new Random(seed);
         String resource = RESOURCES.get(seed % 4) + " service.name=etl";
         boolean isDelta = seed / 4 % 2 == 0;
-        etl.rule("aggregate: true, gauges: {size: last_run, pool: sum}");
+        etl.setRule("aggregate: true, gauges: {size: last_run, pool: sum}");
 
         for (int run = 1; run <= 2; run++) {
-            long[] times = {etl.after(600), 0, 0, 0};
+            long[] times = {etl.advanceClock(600), 0, 0, 0};
             for (int step = 1; step <= 3; step++) {
-                times[step] = etl.after(60);
-                List<ResourceMetrics> parts = new ArrayList<>();
+                times[step] = etl.advanceClock(60);
+                List<ResourceMetrics> chunks = new ArrayList<>();
                 for (int process = 0; process < 2; process++) {
-                    List<Metric.Builder> metrics = export(times, step, isDelta, 2 * run + process);
+                    List<Metric.Builder> metrics = buildMetrics(times, step, isDelta, 2 * run + process);
                     // The first chunk of an export carries the process's start time.
                     for (int from = 0, to; from < metrics.size(); from = to) {
                         to = from + 1 + random.nextInt(metrics.size() - from);
-                        parts.addAll(TestExports.request(TestExports.resource(
+                        chunks.addAll(TestExports.request(TestExports.resource(
                                         resource.formatted(2 * run + process),
                                         metrics.subList(from, to).toArray(Metric.Builder[]::new)))
                                 .getResourceMetricsList());
                     }
                 }
-                sendMergedAndRepeated(parts, random);
+                sendMergedWithRetries(chunks, random);
             }
 
-            assertThat(values("rows_total")).containsExactly(6.0 * run, 4.0 * run, 2.0 * run);
-            assertThat(values("size")).hasSize(6).containsOnly(2.0 * run, 2.0 * run + 1);
-            assertThat(values("pool")).containsExactly(6.0);
+            assertThat(storedValues("rows_total")).containsExactly(6.0 * run, 4.0 * run, 2.0 * run);
+            assertThat(storedValues("size")).hasSize(6).containsOnly(2.0 * run, 2.0 * run + 1);
+            assertThat(storedValues("pool")).containsExactly(6.0);
         }
     }
 
@@ -67,7 +67,7 @@ class RebatchingTest {
      * Builds the metrics of one export like the Python SDK: each series has a separate start time, and a gauge is sent
      * only after it was set.
      */
-    private static List<Metric.Builder> export(long[] times, int step, boolean isDelta, int process) {
+    private static List<Metric.Builder> buildMetrics(long[] times, int step, boolean isDelta, int process) {
         long time = times[step] + 2L * process;
         List<Metric.Builder> metrics = new ArrayList<>();
         for (int table = 0; table < step; table++) {
@@ -94,11 +94,11 @@ class RebatchingTest {
         return gauge;
     }
 
-    private void sendMergedAndRepeated(List<ResourceMetrics> parts, Random random) {
-        for (int from = 0, to; from < parts.size(); from = to) {
-            to = from + 1 + random.nextInt(parts.size() - from);
+    private void sendMergedWithRetries(List<ResourceMetrics> chunks, Random random) {
+        for (int from = 0, to; from < chunks.size(); from = to) {
+            to = from + 1 + random.nextInt(chunks.size() - from);
             var request = ExportMetricsServiceRequest.newBuilder()
-                    .addAllResourceMetrics(parts.subList(from, to))
+                    .addAllResourceMetrics(chunks.subList(from, to))
                     .build();
             do {
                 assertThat(etl.node.export(request).refusals()).isEmpty();
@@ -106,16 +106,16 @@ class RebatchingTest {
         }
     }
 
-    private List<Double> values(String name) {
+    private List<Double> storedValues(String name) {
         List<Double> values = new ArrayList<>();
         MetricCursor series = etl.node
-                .latest()
+                .latestView()
                 .family(GroupingKey.ofJob("etl"), name)
                 .orElseThrow()
                 .family()
                 .cursor();
         while (series.nextMetric()) {
-            var value = CumulativeToDelta.decode(series.value());
+            var value = CumulativeToDelta.decodeValue(series.value());
             values.add(value.getCounter().getValue() + value.getGauge().getValue());
         }
         return values;

@@ -1,7 +1,7 @@
 package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,8 +28,8 @@ class SharedNamesTest {
 
     private final ExportingJob etl = new ExportingJob();
 
-    private void timer(List<Double> bounds) {
-        assertThat(etl.run(histogram("call", CUMULATIVE, buckets(bounds, List.of(1, 3)))))
+    private void exportHistogram(List<Double> bounds) {
+        assertThat(etl.exportNewRun(histogram("call", CUMULATIVE, histogramPoint(bounds, List.of(1, 3)))))
                 .isEmpty();
     }
 
@@ -38,27 +38,27 @@ class SharedNamesTest {
     }
 
     @Test
-    void aTimerWithoutBucketsBecomesASummaryAndKeepsItsTotal() {
-        timer(List.of());
+    void pushedSummaryConvertsBucketlessHistogramAndKeepsTotal() {
+        exportHistogram(List.of());
         var created = etl.node.total("etl", "call").getHistogram().getCreatedTimestamp();
 
         assertThat(push(SUMMARY)).isEqualTo(Outcome.ACCEPTED);
         etl.node.replica.restart();
-        timer(List.of());
+        exportHistogram(List.of());
 
         assertThat(etl.node.total("other", "call").getSummary().getQuantileCount())
                 .isOne();
         assertThat(etl.node.total("etl", "call").getSummary().getSampleCount()).isEqualTo(4);
         assertThat(etl.node.total("etl", "call").getSummary().getCreatedTimestamp())
                 .isEqualTo(created);
-        assertThat(Objects.requireNonNull(etl.node.latest().byName().get("call"))
+        assertThat(Objects.requireNonNull(etl.node.latestView().byName().get("call"))
                         .withheldCount())
                 .isZero();
     }
 
     @Test
-    void aTimerKeepsItsBucketsAndTheSummaryIsWarnedOfItsQuantiles() {
-        timer(List.of(2.0));
+    void pushedSummaryLosesQuantilesIfExportedHistogramHasBuckets() {
+        exportHistogram(List.of(2.0));
 
         assertThat(push(SUMMARY))
                 .isInstanceOf(Outcome.Accepted.class)
@@ -71,8 +71,8 @@ class SharedNamesTest {
     }
 
     @Test
-    void anExportedSummaryBecomesAHistogram() {
-        etl.run(ExportingJob.summary("call"));
+    void pushedHistogramConvertsExportedSummaryToHistogram() {
+        etl.exportNewRun(ExportingJob.summary("call"));
 
         assertThat(
                         push(
@@ -82,16 +82,16 @@ class SharedNamesTest {
     }
 
     @Test
-    void aRefusedPushLeavesTheTimerAsItIs() {
-        timer(List.of());
-        etl.run(TestExports.gauge("size", 1));
+    void rejectedPushDoesNotConvertExportedHistogram() {
+        exportHistogram(List.of());
+        etl.exportNewRun(TestExports.gauge("size", 1));
 
         assertThat(push(SUMMARY + "# TYPE size counter\nsize 1\n")).isInstanceOf(Outcome.Rejected.class);
         assertThat(etl.node.total("etl", "call").hasHistogram()).isTrue();
     }
 
     @Test
-    void twoPushesStillConflict() {
+    void pushedSummaryConflictsWithPushedHistogram() {
         etl.node.replica.run(TestRules.put(
                 GroupingKey.ofJob("etl"),
                 "# TYPE call histogram\ncall_bucket{le=\"+Inf\"} 3\ncall_sum 6\ncall_count 3\n"));
@@ -101,29 +101,29 @@ class SharedNamesTest {
 
     @ParameterizedTest
     @CsvSource({"9, other, false", "10, other, true", "10, newcomer, false"})
-    void summariesKeepWorkingWhenTheHistogramIsDeleted(int formatBefore, String first, boolean areSums) {
+    void acceptsSummariesAfterExportedHistogramIsDeleted(int formatBefore, String firstJob, boolean isAggregated) {
         ExportingJob job = new ExportingJob();
         TestReplica replica = job.node.replica;
         replica.useFormat(formatBefore);
-        job.rule("aggregate: " + areSums);
-        job.run(histogram("call", CUMULATIVE, buckets(List.of(2.0), List.of(1, 3))));
-        String body = areSums ? SUMMARY.replaceAll("call\\{.*\n", "") : SUMMARY;
+        job.setRule("aggregate: " + isAggregated);
+        job.exportNewRun(histogram("call", CUMULATIVE, histogramPoint(List.of(2.0), List.of(1, 3))));
+        String body = isAggregated ? SUMMARY.replaceAll("call\\{.*\n", "") : SUMMARY;
         List.of("other", "second").forEach(name -> replica.run(TestRules.put(GroupingKey.ofJob(name), body)));
         replica.run(new Command.Delete(GroupingKey.ofJob("etl")));
         replica.restart();
         replica.useFormat(LogFormat.NEWEST);
 
-        for (String name : List.of(first, "second")) {
+        for (String name : List.of(firstJob, "second")) {
             assertThat(replica.run(TestRules.put(GroupingKey.ofJob(name), body)))
                     .isInstanceOf(Outcome.Accepted.class);
             assertThat(job.node.total(name, "call").getHistogram().getSampleCount())
-                    .isEqualTo(areSums ? 6 : 3);
+                    .isEqualTo(isAggregated ? 6 : 3);
         }
     }
 
     @Test
-    void aSummaryKeepsWorkingBesideAPushedHistogramWhenTheExportIsDeleted() {
-        timer(List.of(2.0));
+    void summaryCoexistsWithPushedHistogramAfterExportIsDeleted() {
+        exportHistogram(List.of(2.0));
         etl.node.replica.run(TestRules.put(
                 GroupingKey.ofJob("buckets"),
                 "# TYPE call histogram\ncall_bucket{le=\"1\"} 3\ncall_sum 2\ncall_count 3\n"));

@@ -4,7 +4,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -40,53 +40,53 @@ class UndoOfExportsTest {
                 "aggregate: true, gauges: {inflight: sum_recent}",
                 "aggregate: true, gauges: replace"
             })
-    void totalsAreAddedAndNewerLevelsWin(String rule) {
-        etl.rule(rule);
-        long start = etl.after(0);
-        etl.run(
+    void restoreAddsTotalsAndKeepsNewerGaugeValues(String rule) {
+        etl.setRule(rule);
+        long start = etl.advanceClock(0);
+        etl.exportNewRun(
                 counter("rows", DELTA, 100),
                 counter("errors", DELTA, 7),
-                upDown("queued", DELTA, 100),
+                upDownCounter("queued", DELTA, 100),
                 gauge("fill", 9),
                 counter("system.cpu.time", CUMULATIVE, 3800));
-        etl.export("id=p", start, etl.after(1), upDown("inflight", CUMULATIVE, 128));
+        etl.export("id=p", start, etl.advanceClock(1), upDownCounter("inflight", CUMULATIVE, 128));
         etl.node.replica.run(new Command.Delete(KEY));
-        etl.run(
+        etl.exportNewRun(
                 counter("rows", DELTA, 5),
-                upDown("queued", DELTA, -5),
+                upDownCounter("queued", DELTA, -5),
                 gauge("fill", 1),
                 counter("system.cpu.time", CUMULATIVE, 3801));
-        etl.export("id=p", start, etl.after(1), upDown("inflight", CUMULATIVE, 120));
+        etl.export("id=p", start, etl.advanceClock(1), upDownCounter("inflight", CUMULATIVE, 120));
 
         assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
                 .isEqualTo(new Outcome.Restored(1, 0, ""));
 
         assertThat(Stream.of("rows_total", "errors_total", "queued", "fill", "system_cpu_time_total", "inflight")
-                        .map(etl::value))
+                        .map(etl::metricValue))
                 .containsExactly(105.0, 7.0, 95.0, 1.0, 3801.0, 120.0);
-        assertThat(etl.node.latest().history().trash().byKey().size()).isZero();
+        assertThat(etl.node.latestView().history().trash().byKey().size()).isZero();
     }
 
     @Test
-    void aGaugeThatHasBecomeALevelIsNotAdded() {
-        etl.run(upDown("queued", DELTA, 3));
-        etl.run(upDown("queued", CUMULATIVE, 7));
+    void restoreKeepsLatestValueOfCumulativeUpDownCounter() {
+        etl.exportNewRun(upDownCounter("queued", DELTA, 3));
+        etl.exportNewRun(upDownCounter("queued", CUMULATIVE, 7));
         etl.node.replica.run(new Command.Delete(KEY));
-        etl.run(upDown("queued", CUMULATIVE, 7));
+        etl.exportNewRun(upDownCounter("queued", CUMULATIVE, 7));
 
         etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED));
 
-        assertThat(etl.value("queued")).isEqualTo(7);
+        assertThat(etl.metricValue("queued")).isEqualTo(7);
     }
 
     @Test
-    void manySeriesComeBackInStepsWhileTheyAreCounted() {
+    void manySeriesAreRestoredIncrementallyAndAddedToNewTotals() {
         NumberDataPoint.Builder[] points = IntStream.range(0, 20_000)
                 .mapToObj(i -> TestExports.point(1, "i=" + i))
                 .toArray(NumberDataPoint.Builder[]::new);
-        etl.run(counter("rows", DELTA, points));
+        etl.exportNewRun(counter("rows", DELTA, points));
         etl.node.replica.run(new Command.Delete(KEY));
-        etl.run(counter("rows", DELTA, points));
+        etl.exportNewRun(counter("rows", DELTA, points));
         int entries = etl.node.replica.log().size();
 
         assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
@@ -94,10 +94,10 @@ class UndoOfExportsTest {
 
         assertThat(etl.node.replica.log().size() - entries).isGreaterThan(10);
         MetricFamily rows =
-                etl.node.latest().family(KEY, "rows_total").orElseThrow().family();
+                etl.node.latestView().family(KEY, "rows_total").orElseThrow().family();
         assertThat(rows.metricCount()).isEqualTo(20_000);
         for (MetricCursor series = rows.cursor(); series.nextMetric(); ) {
-            assertThat(CumulativeToDelta.decode(series.value()).getCounter().getValue())
+            assertThat(CumulativeToDelta.decodeValue(series.value()).getCounter().getValue())
                     .isEqualTo(2);
         }
     }

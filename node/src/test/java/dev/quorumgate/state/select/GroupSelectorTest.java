@@ -56,24 +56,24 @@ class GroupSelectorTest {
     void matchesAsPromqlDoes(String name, Operator operator, String value, boolean expected) {
         GroupSelector selector = Selectors.of(List.of(Selectors.matcher(name, operator, value)));
 
-        assertThat(chooses(selector, key("a", "zone", "eu-1", "empty", "", "lines", "1\n2", "emoji", "\ud83d\ude00")))
+        assertThat(selects(selector, key("a", "zone", "eu-1", "empty", "", "lines", "1\n2", "emoji", "\ud83d\ude00")))
                 .isEqualTo(expected);
     }
 
     @Test
-    void choosesWhatAllMatchersMatch() {
+    void selectsGroupOnlyIfAllMatchersMatch() {
         GroupSelector selector =
                 Selectors.of(List.of(Selectors.matcher("job", EQUAL, "a"), Selectors.matcher("zone", NOT_EQUAL, "")));
 
-        assertThat(chooses(selector, key("a", "zone", "1"))).isTrue();
-        assertThat(chooses(selector, key("b", "zone", "1"))).isFalse();
-        assertThat(chooses(selector, key("a"))).isFalse();
-        assertThat(chooses(GroupSelector.ALL, key("a"))).isTrue();
+        assertThat(selects(selector, key("a", "zone", "1"))).isTrue();
+        assertThat(selects(selector, key("b", "zone", "1"))).isFalse();
+        assertThat(selects(selector, key("a"))).isFalse();
+        assertThat(selects(GroupSelector.ALL, key("a"))).isTrue();
         assertThat(selector).hasToString("{job=\"a\",zone!=\"\"}");
     }
 
     @Test
-    void explainsAnInvalidPattern() {
+    void rejectsInvalidRegexWithExplanation() {
         assertThatThrownBy(() -> LabelMatcher.of("zone", MATCHES, "eu("))
                 .isInstanceOf(InvalidSelectorException.class)
                 .hasMessage(
@@ -93,7 +93,7 @@ class GroupSelectorTest {
                 "(a*){0,1000}",
                 "(?:a*b*){0,400}"
             })
-    void refusesPatternsThatWouldTakeTooMuch(String pattern) {
+    void rejectsPatternsWithExcessiveRepetition(String pattern) {
         assertThatThrownBy(() -> LabelMatcher.of("zone", MATCHES, pattern))
                 .isInstanceOf(InvalidSelectorException.class);
     }
@@ -104,14 +104,14 @@ class GroupSelectorTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"(?i)\u1c80", "(?s-i:a)\u2c2fX", "(?i)\\x{1c80}", "(?im)\\pL", "(?i)[\\600-\\700]"})
-    void ignoresCaseInAsciiOnly(String pattern) {
+    void rejectsCaseInsensitiveNonAsciiPatterns(String pattern) {
         assertThatThrownBy(() -> LabelMatcher.of("zone", MATCHES, pattern))
                 .isInstanceOf(InvalidSelectorException.class)
                 .hasMessageContaining("ignores case and is not ASCII");
     }
 
     @Test
-    void refusesChecksThatWouldDelayOthers() {
+    void rejectsOversizedPatternsAndTooManyMatchers() {
         assertThatThrownBy(() -> LabelMatcher.of("zone", MATCHES, "a".repeat(501)))
                 .hasMessageContaining("has 501 characters; at most 500 are possible");
         assertThatThrownBy(() -> GroupSelector.of(Collections.nCopies(21, Selectors.matcher("a", EQUAL, "b"))))
@@ -127,18 +127,18 @@ class GroupSelectorTest {
                 "(25[0-5]|2[0-4][0-9]|[01]?[0-9]{1,2})(\\.[0-9]{1,3}){3}",
                 "prod-.*|staging-[a-z]{2,10}"
             })
-    void takesPatternsThatPeopleUse(String pattern) throws InvalidSelectorException {
+    void acceptsCommonRegexPatterns(String pattern) throws InvalidSelectorException {
         assertThat(LabelMatcher.of("zone", MATCHES, pattern).value()).isEqualTo(pattern);
     }
 
     @Test
-    void matchesLongTextsWithoutADeepStack() throws Exception {
-        List<String> deepest =
+    void matchesLongValuesWithoutStackOverflow() throws Exception {
+        List<String> deepPatterns =
                 List.of("(".repeat(166) + "a" + ")?".repeat(166), "(a?){0,180}", "(|a|b){100}", "(?:a*b*){0,150}");
-        for (String pattern : deepest) {
+        for (String pattern : deepPatterns) {
             LabelMatcher matcher = LabelMatcher.of("job", MATCHES, pattern);
             boolean[] done = {false};
-            Thread small = new Thread(
+            Thread smallStackThread = new Thread(
                     null,
                     () -> {
                         matcher.matches("a".repeat(300));
@@ -146,16 +146,16 @@ class GroupSelectorTest {
                     },
                     "small",
                     512 << 10);
-            small.start();
-            small.join();
+            smallStackThread.start();
+            smallStackThread.join();
 
             assertThat(done[0]).as(pattern).isTrue();
         }
     }
 
-    private static boolean chooses(GroupSelector selector, GroupingKey key) {
+    private static boolean selects(GroupSelector selector, GroupingKey key) {
         try {
-            return new Selection(selector, Selection.STEPS_MAX).chooses(key);
+            return new Selection(selector, Selection.STEPS_MAX).isSelected(key);
         } catch (SelectorTooExpensiveException e) {
             throw new AssertionError(e);
         }
@@ -166,7 +166,7 @@ class GroupSelectorTest {
      * lone surrogate.
      */
     @Test
-    void refusesLoneSurrogates() {
+    void rejectsLoneSurrogates() {
         assertThatThrownBy(() -> LabelMatcher.of("job", LabelMatcher.Operator.EQUAL, "\uD800"))
                 .isInstanceOf(InvalidSelectorException.class);
         assertThatThrownBy(() -> new Command.RecordFailure(

@@ -26,77 +26,77 @@ class SelectionTest {
     private static final LabelMatcher SLOW = Selectors.matcher("job", MATCHES, "(?:a?){480}z");
 
     @Test
-    void limitsTheCostOfPatterns() throws SelectorTooExpensiveException {
+    void throwsWhenCumulativeRegexCostExceedsLimit() throws SelectorTooExpensiveException {
         LabelMatcher pattern = Selectors.matcher("job", MATCHES, "a.*");
-        long one = pattern.programSize() * 4L;
-        Selection selection = new Selection(Selectors.of(List.of(pattern)), 2 * one);
+        long matchCost = pattern.programSize() * 4L;
+        Selection selection = new Selection(Selectors.of(List.of(pattern)), 2 * matchCost);
 
-        assertThat(selection.chooses(key("abc"))).isTrue();
-        assertThat(selection.chooses(key("bcd"))).isFalse();
-        assertThat(selection.chooses(key("abc", "x", "any"))).as("remembered").isTrue();
-        assertThatThrownBy(() -> selection.chooses(key("cde")))
+        assertThat(selection.isSelected(key("abc"))).isTrue();
+        assertThat(selection.isSelected(key("bcd"))).isFalse();
+        assertThat(selection.isSelected(key("abc", "x", "any"))).as("remembered").isTrue();
+        assertThatThrownBy(() -> selection.isSelected(key("cde")))
                 .isInstanceOf(SelectorTooExpensiveException.class)
-                .hasMessageStartingWith("the patterns take too long to match: " + 3 * one
-                        + " steps for the first 4 groups, at most " + 2 * one + " are possible");
+                .hasMessageStartingWith("the patterns take too long to match: " + 3 * matchCost
+                        + " steps for the first 4 groups, at most " + 2 * matchCost + " are possible");
     }
 
     @Test
-    void evaluatesPatternsLast() throws SelectorTooExpensiveException {
+    void evaluatesEqualityMatchersBeforeRegexes() throws SelectorTooExpensiveException {
         GroupSelector selector = Selectors.of(List.of(SLOW, Selectors.matcher("zone", EQUAL, "eu")));
 
-        assertThat(new Selection(selector, 0).chooses(key("aaa", "zone", "us"))).isFalse();
+        assertThat(new Selection(selector, 0).isSelected(key("aaa", "zone", "us"))).isFalse();
         assertThat(selector.toString()).startsWith("{job=~");
     }
 
     @Test
-    void cachesALimitedNumberOfValues() throws SelectorTooExpensiveException {
+    void matchResultCacheIsBounded() throws SelectorTooExpensiveException {
         LabelMatcher pattern = Selectors.matcher("job", MATCHES, "x");
         List<GroupingKey> keys = new ArrayList<>();
-        IntStream.range(1_000_000, 1_000_000 + Selection.REMEMBERED_MAX + 1)
+        IntStream.range(1_000_000, 1_000_000 + Selection.CACHE_SIZE_MAX + 1)
                 .forEach(i -> keys.add(key(Integer.toString(i))));
-        long one = pattern.programSize() * 8L;
-        Selection selection = new Selection(Selectors.of(List.of(pattern)), one * (keys.size() + 1));
+        long matchCost = pattern.programSize() * 8L;
+        Selection selection = new Selection(Selectors.of(List.of(pattern)), matchCost * (keys.size() + 1));
 
         for (GroupingKey key : keys) {
-            selection.chooses(key);
+            selection.isSelected(key);
         }
 
-        assertThat(selection.chooses(keys.get(0))).isFalse();
-        assertThat(selection.chooses(keys.get(keys.size() - 1))).isFalse();
-        assertThatThrownBy(() -> selection.chooses(keys.get(keys.size() - 1)))
+        assertThat(selection.isSelected(keys.get(0))).isFalse();
+        assertThat(selection.isSelected(keys.get(keys.size() - 1))).isFalse();
+        assertThatThrownBy(() -> selection.isSelected(keys.get(keys.size() - 1)))
                 .as("each time it is asked about the one value too many")
                 .isInstanceOf(SelectorTooExpensiveException.class);
     }
 
     @Test
-    void refusesAPatternThatIsTooExpensive() {
+    void rejectsExpensiveRegexOnVeryLongValue() {
         Selection selection = new Selection(Selectors.of(List.of(SLOW)), Selection.STEPS_MAX);
 
-        assertThatThrownBy(() -> selection.chooses(key("a".repeat(6_000_000))))
+        assertThatThrownBy(() -> selection.isSelected(key("a".repeat(6_000_000))))
                 .isInstanceOf(SelectorTooExpensiveException.class);
     }
 
     @Test
-    void deletesNothingWhenTheMatchersExceedTheirLimit() {
-        StateView groups = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, List.of(TestPushes.put(key("az")))))
+    void deletesNothingWhenMatchingExceedsCostLimit() {
+        StateView view = CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, List.of(TestPushes.put(key("az")))))
                 .next();
         GroupSelector selector = Selectors.of(List.of(SLOW));
-        long needed = SLOW.programSize() * 3L;
+        long requiredSteps = SLOW.programSize() * 3L;
 
         StateTransition refused = CommandExecutor.apply(
-                groups,
+                view,
                 new Batch(
                         2,
                         2,
                         List.of(new Command.DeleteMatching(
-                                selector, OptionalLong.empty(), needed - 1, OptionalLong.empty()))));
-        StateTransition done = CommandExecutor.apply(
-                groups,
+                                selector, OptionalLong.empty(), requiredSteps - 1, OptionalLong.empty()))));
+        StateTransition accepted = CommandExecutor.apply(
+                view,
                 new Batch(
                         2,
                         2,
                         List.of(new Command.DeleteMatching(
-                                selector, OptionalLong.empty(), needed, OptionalLong.empty()))));
+                                selector, OptionalLong.empty(), requiredSteps, OptionalLong.empty()))));
 
         assertThat(refused.outcomes()).singleElement().satisfies(outcome -> {
             Outcome.Rejected rejected = (Outcome.Rejected) outcome;
@@ -104,6 +104,6 @@ class SelectionTest {
             assertThat(rejected.reason()).startsWith("the patterns take too long to match: ");
         });
         assertThat(refused.next().byKey().size()).isEqualTo(1);
-        assertThat(done.next().byKey().size()).isZero();
+        assertThat(accepted.next().byKey().size()).isZero();
     }
 }

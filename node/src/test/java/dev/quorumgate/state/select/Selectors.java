@@ -28,15 +28,15 @@ public final class Selectors {
     }
 
     public static boolean matches(GroupSelector selector, GroupingKey key) {
-        return selector.matchers().stream().allMatch(matcher -> matcher.matches(matcher.valueIn(key)));
+        return selector.matchers().stream().allMatch(matcher -> matcher.matches(matcher.findLabelValue(key)));
     }
 
     /**
      * Returns the expected cost of matching a selector against the keys, assuming that all label values fit in the
      * match cache.
      */
-    public static long steps(GroupSelector selector, Collection<GroupingKey> keys) {
-        List<LabelMatcher> plain = selector.matchers().stream()
+    public static long expectedMatchCost(GroupSelector selector, Collection<GroupingKey> keys) {
+        List<LabelMatcher> equalityMatchers = selector.matchers().stream()
                 .filter(matcher -> matcher.programSize() == 0)
                 .toList();
         List<LabelMatcher> patterns = selector.matchers().stream()
@@ -44,12 +44,12 @@ public final class Selectors {
                 .toList();
         long steps = 0;
         for (int i = 0; i < patterns.size(); i++) {
-            GroupSelector before =
-                    of(Stream.concat(plain.stream(), patterns.stream().limit(i)).toList());
+            GroupSelector earlierMatchers =
+                    of(Stream.concat(equalityMatchers.stream(), patterns.stream().limit(i)).toList());
             Set<String> seen = new HashSet<>();
             for (GroupingKey key : keys) {
-                String value = patterns.get(i).valueIn(key);
-                if (matches(before, key) && seen.add(value)) {
+                String value = patterns.get(i).findLabelValue(key);
+                if (matches(earlierMatchers, key) && seen.add(value)) {
                     steps += patterns.get(i).programSize() * (value.length() + 1L);
                 }
             }

@@ -29,15 +29,15 @@ class GroupFamiliesTest {
     @MethodSource("seeds")
     void behavesLikeATreeMap(int seed) {
         Random random = new Random(seed);
-        int names = 1 + random.nextInt(2 * PackedFamilies.FAMILIES_MAX);
-        int bytesMax = 1 + random.nextInt(4 * PackedFamilies.METRIC_BYTES_MAX / names);
+        int nameCount = 1 + random.nextInt(2 * PackedFamilies.FAMILIES_MAX);
+        int bytesMax = 1 + random.nextInt(4 * PackedFamilies.METRIC_BYTES_MAX / nameCount);
         TreeMap<String, GroupFamily> expected = new TreeMap<>();
-        GroupFamilies families = GroupFamilies.none();
+        GroupFamilies families = GroupFamilies.empty();
 
         for (int step = 0; step < 30; step++) {
             TreeMap<String, GroupFamily> written = new TreeMap<>();
-            for (int i = random.nextInt(names + 1); i > 0; i--) {
-                String name = "m" + random.nextInt(names);
+            for (int i = random.nextInt(nameCount + 1); i > 0; i--) {
+                String name = "m" + random.nextInt(nameCount);
                 written.put(name, family(name, random.nextInt(bytesMax), random.nextLong(), random.nextLong()));
             }
             boolean replacesAll = random.nextInt(4) == 0;
@@ -51,10 +51,10 @@ class GroupFamiliesTest {
 
             removed.forEach(expected::remove);
             expected.putAll(written);
-            assertHolds(families, expected);
+            assertContainsExactly(families, expected);
             families.visitDifferences(
                     before,
-                    (name, old, now) -> assertThat(now == null ? updated.remove(name) : updated.put(name, now))
+                    (name, old, current) -> assertThat(current == null ? updated.remove(name) : updated.put(name, current))
                             .isEqualTo(old));
             assertThat(updated).isEqualTo(expected);
             for (String name : written.keySet()) {
@@ -66,7 +66,7 @@ class GroupFamiliesTest {
     }
 
     @Test
-    void aLargeGroupIsPackedAgainWhenASmallOneReplacesIt() {
+    void revertsFromTreeToPackedArrayWhenGroupShrinks() {
         GroupFamilies large = GroupFamilies.of(List.of(family("m", PackedFamilies.METRIC_BYTES_MAX, 1, 1)));
 
         assertThat(large).isInstanceOf(FamilyTree.class);
@@ -78,7 +78,7 @@ class GroupFamiliesTest {
      * does not advance while a new leader's clock is behind.
      */
     @Test
-    void theFingerprintChangesWhenValuesMoveToAnotherFamilyAtTheSameTime() {
+    void fingerprintChangesWhenValuesShiftFamiliesAtSameTimestamp() {
         GroupFamilies before = GroupFamilies.of(List.of(family("a", 1, 1, 1), family("b", 2, 1, 1)));
 
         GroupFamilies after = before.with(List.of(family("b", 1, 1, 1), family("c", 2, 1, 1)), List.of("a"));
@@ -87,7 +87,7 @@ class GroupFamiliesTest {
     }
 
     @Test
-    void aPushOfOneFamilyDiffersInThatFamilyAlone() {
+    void diffReportsOnlyChangedFamily() {
         for (int size : new int[] {3, 3 * PackedFamilies.FAMILIES_MAX}) {
             GroupFamilies before = GroupFamilies.of(IntStream.range(100, 100 + size)
                     .mapToObj(i -> family("m" + i, 1, 1, 1))
@@ -95,14 +95,14 @@ class GroupFamiliesTest {
             List<String> differing = new ArrayList<>();
 
             before.with(List.of(family("m101", 1, 1, 2)), List.of())
-                    .visitDifferences(before, (name, old, now) -> differing.add(name));
+                    .visitDifferences(before, (name, old, current) -> differing.add(name));
 
             assertThat(differing).containsExactly("m101");
         }
     }
 
-    private static void assertHolds(GroupFamilies families, Map<String, GroupFamily> expected) {
-        assertThat(families.all()).isEqualTo(List.copyOf(expected.values()));
+    private static void assertContainsExactly(GroupFamilies families, Map<String, GroupFamily> expected) {
+        assertThat(families.toList()).isEqualTo(List.copyOf(expected.values()));
         assertThat(families.names()).isEqualTo(List.copyOf(expected.keySet()));
         assertThat(families.size()).isEqualTo(expected.size());
         assertThat(families.seriesCount())

@@ -29,31 +29,31 @@ class LabelNameSetsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void findsExactlyTheContainedElements(int seed) {
+    void findsExactlyTheSubsetsOfSeriesLabelNames(int seed) {
         Random random = new Random(seed);
         LabelNameSets sets = LabelNameSets.EMPTY;
         Set<GroupingKey> keys = new HashSet<>();
         for (int i = random.nextInt(200); i >= 0; i--) {
-            GroupingKey key = key(random, 1 + random.nextInt(9));
+            GroupingKey key = randomKey(random, 1 + random.nextInt(9));
             keys.add(key);
             sets = sets.with(key, NO_GROUPS);
         }
-        GroupingKey own = key(random, 5);
-        GroupingKey series = key(random, 1 + random.nextInt(30));
+        GroupingKey excludedKey = randomKey(random, 5);
+        GroupingKey series = randomKey(random, 1 + random.nextInt(30));
 
-        List<LabelNameSets.Contained> found = sets.containedIn(series.names(), own.names(), WorkBudget.unlimited());
+        List<LabelNameSets.Subset> found = sets.findSubsets(series.labelNames(), excludedKey.labelNames(), WorkBudget.unlimited());
 
         // All values are equal, so a key represents its set of names.
-        assertThat(found.stream().map(each -> each.keyFrom(series.labels())))
+        assertThat(found.stream().map(each -> each.toGroupingKey(series.labels())))
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(keys.stream()
                         .filter(key -> series.labels().containsAll(key.labels()))
-                        .filter(key -> !key.names().equals(own.names()))
+                        .filter(key -> !key.labelNames().equals(excludedKey.labelNames()))
                         .toList());
     }
 
     @Test
-    void knowsTheJobsWhoseKeysDifferInTheirNames() {
+    void tracksJobsWithMixedGroupingLabelNames() {
         Random random = new Random(1);
         LabelNameSets sets = LabelNameSets.EMPTY;
         SortedTree<GroupingKey, Boolean> keys = NO_GROUPS;
@@ -67,14 +67,14 @@ class LabelNameSetsTest {
             keys = keys.get(key) == null ? keys.with(key, true) : others;
 
             Set<List<String>> names = new HashSet<>();
-            keys.filter(each -> each.job().equals(job)).forEachEntry((each, any) -> names.add(each.names()));
-            assertThat(sets.areMixedIn(job)).isEqualTo(names.size() > 1);
+            keys.filter(each -> each.job().equals(job)).forEachEntry((each, any) -> names.add(each.labelNames()));
+            assertThat(sets.hasMixedLabelNames(job)).isEqualTo(names.size() > 1);
         }
     }
 
     /** Guards against a linear scan, which could examine 100,000 unrelated label name sets for every series. */
     @Test
-    void readsOnlyTheMatchingGroups() {
+    void searchSkipsUnrelatedLabelNameSets() {
         LabelNameSets sets = LabelNameSets.EMPTY;
         for (int i = 0; i < 5000; i++) {
             sets = sets.with(TestPushes.key("j", "g" + i, ""), NO_GROUPS)
@@ -86,31 +86,31 @@ class LabelNameSetsTest {
                                 .boxed()
                                 .flatMap(i -> Stream.of("n" + i, ""))
                                 .toArray(String[]::new))
-                .names();
-        WorkBudget effort = WorkBudget.unlimited();
+                .labelNames();
+        WorkBudget budget = WorkBudget.unlimited();
 
-        assertThat(sets.containedIn(names, List.of(), effort)).isEmpty();
-        assertThat(effort.spent()).isLessThan(1000);
+        assertThat(sets.findSubsets(names, List.of(), budget)).isEmpty();
+        assertThat(budget.unitsSpent()).isLessThan(1000);
     }
 
     @Test
-    void stopsAtItsLimit() {
+    void searchStopsWhenWorkBudgetIsExceeded() {
         LabelNameSets sets = LabelNameSets.EMPTY;
-        Map<String, String> all = new TreeMap<>(Map.of("job", "j"));
+        Map<String, String> labels = new TreeMap<>(Map.of("job", "j"));
         for (int i = 0; i < 1000; i++) {
             sets = sets.with(TestPushes.key("j", "g" + i, ""), NO_GROUPS);
-            all.put("g" + i, "");
+            labels.put("g" + i, "");
         }
-        WorkBudget effort = new WorkBudget(500);
+        WorkBudget budget = new WorkBudget(500);
 
-        assertThat(sets.containedIn(GroupingKey.of(all).names(), List.of(), effort))
+        assertThat(sets.findSubsets(GroupingKey.of(labels).labelNames(), List.of(), budget))
                 .hasSizeLessThan(100);
-        assertThat(effort.isExceeded()).isTrue();
+        assertThat(budget.isExceeded()).isTrue();
     }
 
-    private static GroupingKey key(Random random, int labels) {
+    private static GroupingKey randomKey(Random random, int labelCount) {
         Set<Label> chosen = new HashSet<>(Set.of(new Label(GroupingKey.JOB, "v")));
-        while (chosen.size() < labels) {
+        while (chosen.size() < labelCount) {
             chosen.add(new Label(Character.toString('a' + random.nextInt(15)).repeat(1 + random.nextInt(2)), "v"));
         }
         return GroupingKey.of(chosen);

@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
  */
 class PositionTest {
     @Test
-    void hashesTheNumberOfCommandsAndTheTime() {
-        StateView.Position one = afterDeletions(1, 10);
-        StateView.Position another = afterDeletions(2, 10);
-        StateView.Position later = afterDeletions(1, 11);
+    void comparableHashCoversCommandCountAndTime() {
+        StateView.Position baseline = positionAfterDeletions(1, 10);
+        StateView.Position moreCommands = positionAfterDeletions(2, 10);
+        StateView.Position later = positionAfterDeletions(1, 11);
 
-        assertThat(one.stateHash()).isEqualTo(another.stateHash()).isEqualTo(later.stateHash());
-        assertThat(one.comparableHash())
-                .isEqualTo(afterDeletions(1, 10).comparableHash())
-                .isNotEqualTo(another.comparableHash())
+        assertThat(baseline.stateHash()).isEqualTo(moreCommands.stateHash()).isEqualTo(later.stateHash());
+        assertThat(baseline.comparableHash())
+                .isEqualTo(positionAfterDeletions(1, 10).comparableHash())
+                .isNotEqualTo(moreCommands.comparableHash())
                 .isNotEqualTo(later.comparableHash());
     }
 
-    private static StateView.Position afterDeletions(int count, long nanos) {
-        Command nothing = new Command.Delete(TestPushes.key("a"));
-        return CommandExecutor.apply(StateView.EMPTY, new Batch(0, nanos, Collections.nCopies(count, nothing)))
+    private static StateView.Position positionAfterDeletions(int count, long nanos) {
+        Command noOp = new Command.Delete(TestPushes.key("a"));
+        return CommandExecutor.apply(StateView.EMPTY, new Batch(0, nanos, Collections.nCopies(count, noOp)))
                 .next()
                 .position();
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * host of that name.
  */
 class RecentPushersTest {
-    static Stream<Arguments> histories() {
+    static Stream<Arguments> pushSequences() {
         return Stream.of(
                 arguments("", ""),
                 arguments("AAAA", ""),
@@ -34,22 +34,22 @@ class RecentPushersTest {
     }
 
     @ParameterizedTest(name = "pushes by {0}")
-    @MethodSource("histories")
+    @MethodSource("pushSequences")
     void detectsHostsThatReplaceEachOthersGroup(String pushes, String otherHost) {
         RecentPushers sources = RecentPushers.NONE;
         for (int i = 0; i < pushes.length(); i++) {
             sources = sources.with(pushes.charAt(i) + ":" + i);
         }
 
-        assertThat(sources.otherHost().orElse("")).isEqualTo(otherHost);
+        assertThat(sources.competingHost().orElse("")).isEqualTo(otherHost);
     }
 
     @Test
-    void acceptsIpv4AndIpv6AndRemembersALimitedNumber() {
-        assertThat(RecentPushers.NONE.with("[::1]:9").last()).isEqualTo("[::1]");
-        assertThat(RecentPushers.NONE.with("x".repeat(1000) + ":1").last()).hasSize(100);
-        RecentPushers known = RecentPushers.NONE.with("a:1");
-        assertThat(known.with("a:2")).isSameAs(known);
-        assertThat(known.with("")).isSameAs(known);
+    void stripsPortAndTruncatesLongHostNames() {
+        assertThat(RecentPushers.NONE.with("[::1]:9").lastHost()).isEqualTo("[::1]");
+        assertThat(RecentPushers.NONE.with("x".repeat(1000) + ":1").lastHost()).hasSize(100);
+        RecentPushers pushers = RecentPushers.NONE.with("a:1");
+        assertThat(pushers.with("a:2")).isSameAs(pushers);
+        assertThat(pushers.with("")).isSameAs(pushers);
     }
 }

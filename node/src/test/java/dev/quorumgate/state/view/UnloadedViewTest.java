@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 
 class UnloadedViewTest {
     @Test
-    void aNodeThatLoadsASnapshotKeepsItsAccessRulesAndNoGroups() {
-        StateView view = CommandExecutor.tried(
-                        CommandExecutor.tried(StateView.EMPTY, TestRules.set("access: [{user: ann, may: [admin]}]"))
+    void keepsAccessRulesButDropsGroupsWhileSnapshotLoads() {
+        StateView view = CommandExecutor.dryRun(
+                        CommandExecutor.dryRun(StateView.EMPTY, TestRules.set("access: [{user: ann, may: [admin]}]"))
                                 .next(),
                         TestRules.put(TestPushes.key("a"), "m 1\n"))
                 .next();
 
-        StateView unloaded = view.unloaded();
+        StateView unloaded = view.toLoadingPlaceholder();
 
         assertThat(view.isLoaded()).isTrue();
         assertThat(unloaded.isLoaded()).isFalse();
         assertThat(unloaded.byKey().size()).isZero();
-        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).mayAll(Permission.ADMIN))
+        assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).isAllowedForAll(Permission.ADMIN))
                 .isFalse();
     }
 }

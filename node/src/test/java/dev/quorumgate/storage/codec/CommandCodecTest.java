@@ -26,7 +26,7 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushLimits;
-import dev.quorumgate.state.command.PushRules;
+import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -60,12 +60,12 @@ class CommandCodecTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void readsItsEntriesWithTheLeadersTime(int seed) throws IOException {
-        for (Batch batch : new RandomLog(seed, 30).batchesWithHistory(20)) {
+    void roundTripsEntriesWithLeaderTimestamp(int seed) throws IOException {
+        for (Batch batch : new RandomLog(seed, 30).generateWithRestores(20)) {
             ByteArrayOutputStream entry = new ByteArrayOutputStream();
             entry.write(CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList()));
-            entry.write(CommandCodec.encodeStamp(
+            entry.write(CommandCodec.encodeLeaderFields(
                     batch.proposedAtNanos(),
                     batch.format(),
                     batch.trashBytesMax().orElse(0),
@@ -77,24 +77,24 @@ class CommandCodecTest {
     }
 
     @Test
-    void theConditionOfNewRulesNeedsFormat8() throws IOException {
+    void conditionalRulesUpdateRequiresFormat8() throws IOException {
         SetRules change = new SetRules(Rules.NONE, OptionalLong.of(0));
 
-        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
-        assertThat(read.commands()).containsExactly(change);
-        assertThat(read.format()).isEqualTo(8);
+        assertThat(decoded.commands()).containsExactly(change);
+        assertThat(decoded.format()).isEqualTo(8);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[]", "[build, pod]"})
-    void runLabelsInARuleNeedFormat9(String names) throws IOException {
+    void ruleWithRunLabelsRequiresFormat9(String names) throws IOException {
         SetRules change = TestRules.set("rules: [{match: '{}', run_labels: " + names + "}]");
 
-        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
-        assertThat(read.commands()).containsExactly(change);
-        assertThat(read.format()).isEqualTo(9);
+        assertThat(decoded.commands()).containsExactly(change);
+        assertThat(decoded.format()).isEqualTo(9);
     }
 
     /**
@@ -102,15 +102,15 @@ class CommandCodecTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"", "none", "build,pod"})
-    void aPingWithRunLabelsAndAHostNeedsNoNewFormat(String names) throws IOException {
+    void pingWithRunLabelsAndHostRequiresOnlyFormat7(String names) throws IOException {
         JobSettings settings = JobSettingsParser.parse(Map.of("run_labels", List.of(names)));
         Ping ping = new Ping(
                 TestPushes.key("a"), Signal.EXIT, 0, 0, "", "db-1", settings, "", true, StoreLimits.UNLIMITED, "test");
 
-        Batch read = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
+        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
 
-        assertThat(read.commands()).containsExactly(ping);
-        assertThat(read.format()).isEqualTo(7);
+        assertThat(decoded.commands()).containsExactly(ping);
+        assertThat(decoded.format()).isEqualTo(7);
     }
 
     /** A log format 1 entry with a push, a failure and a deletion, written by a version without cardinality limits. */
@@ -126,24 +126,24 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        StateTransition step = CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+        StateTransition transition = CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
         // The state hash that the old version computed for this entry.
-        assertThat(step.next().position())
+        assertThat(transition.next().position())
                 .isEqualTo(new StateView.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
-        Group group = Objects.requireNonNull(step.next().byKey().get(TestPushes.key("a", "zone", "eu")));
+        Group group = Objects.requireNonNull(transition.next().byKey().get(TestPushes.key("a", "zone", "eu")));
         assertThat(group.failure().reason()).isEqualTo("because");
-        assertThat(step.next().byKey().size()).isEqualTo(1);
+        assertThat(transition.next().byKey().size()).isEqualTo(1);
     }
 
     @Test
-    void usesFormat1UntilAnotherIsNeeded() throws IOException {
+    void usesLowestLogFormatThatSupportsCommand() throws IOException {
         StoreLimits limits = new StoreLimits(5, StoreLimits.NONE);
         GroupingKey key = TestPushes.key("a");
         dev.quorumgate.state.command.Command limited = TestPushes.command(
                 key,
                 dev.quorumgate.state.command.Command.Scope.GROUP,
-                new PushRules(true, PushLimits.UNLIMITED, limits),
+                new PushPolicy(true, PushLimits.UNLIMITED, limits),
                 "test");
 
         assertThat(formatOf(TestPushes.put(key))).isEqualTo(1);
@@ -154,7 +154,7 @@ class CommandCodecTest {
         assertThat(formatOf(new dev.quorumgate.state.command.Command.RecordFailure(key, "", limits, "")))
                 .isEqualTo(2);
         assertThat(formatOf(((dev.quorumgate.state.command.Command.Push) TestPushes.put(key))
-                        .importedWith(new dev.quorumgate.state.command.Command.Times(1, 0))))
+                        .asImport(new dev.quorumgate.state.command.Command.ImportMetadata(1, 0))))
                 .isEqualTo(4);
         assertThat(formatOf(new dev.quorumgate.state.command.Command.Wipe())).isEqualTo(2);
         assertThat(formatOf(new dev.quorumgate.state.command.Command.PushGroups(List.of())))
@@ -176,9 +176,9 @@ class CommandCodecTest {
     }
 
     @Test
-    void readsRulesClientsAndPings() throws IOException {
-        List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, StateView.EMPTY).batches(1000));
-        batches.addAll(new RandomRunLog(1).batches(300));
+    void roundTripsRulesClientRequestsAndPings() throws IOException {
+        List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, StateView.EMPTY).generateBatches(1000));
+        batches.addAll(new RandomRunLog(1).generateBatches(300));
         for (Batch batch : batches) {
             byte[] entry = CommandCodec.encode(
                     batch.commands().stream().map(CommandCodec::encode).toList());
@@ -189,32 +189,32 @@ class CommandCodecTest {
     }
 
     @Test
-    void theLeaderStampsFormat6OnlyOnEntriesThatNeedIt() {
+    void leaderUsesFormat6OnlyForEntriesWithRules() {
         List<Proposal> batches = Stream.of(TestPushes.put(TestPushes.key("a")), TestRules.set("rules: []"))
                 .map(command -> new Proposal(
                         new Proposal.Id(Proposal.newClientId(), 1),
                         CommandCodec.encode(List.of(CommandCodec.encode(command)))))
                 .toList();
 
-        assertThat(CommandCodec.formatToStamp(
+        assertThat(CommandCodec.chooseEntryFormat(
                         new ByteArrayInputStream(batches.get(0).entry()), 6))
                 .isEqualTo(5);
-        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
+        assertThat(CommandCodec.chooseEntryFormat(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
                 .isEqualTo(6);
     }
 
     @Test
-    void theLeaderBoundsAllEntriesOnceAllVotersCan() {
+    void leaderUsesFormat7ForPlainPushOnceClusterSupportsIt() {
         byte[] push = CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.put(TestPushes.key("a")))));
 
-        assertThat(CommandCodec.formatToStamp(new ByteArrayInputStream(push), 7))
+        assertThat(CommandCodec.chooseEntryFormat(new ByteArrayInputStream(push), 7))
                 .isEqualTo(7);
     }
 
     @Test
-    void readsTheStepsOfLargeCommands() throws IOException {
+    void roundTripsMultiEntryDeletionCommands() throws IOException {
         List<dev.quorumgate.state.command.Command> steps = List.of(
-                dev.quorumgate.state.command.Command.DeleteMatching.seenAt(
+                dev.quorumgate.state.command.Command.DeleteMatching.asOfSequence(
                         StateView.EMPTY.position().sequence(), GroupSelector.ALL, OptionalLong.of(3)),
                 new dev.quorumgate.state.command.Command.DeleteGroups(
                         List.of(TestPushes.key("a")),
@@ -250,7 +250,7 @@ class CommandCodecTest {
 
     /** Checks that an older node, such as a non-voter, cannot mistake a deferred or unfinished outcome for success. */
     @Test
-    void anEarlierVersionReadsTheOutcomesOfStepsAsUnknown() throws IOException {
+    void olderVersionReadsDeferredAndUnfinishedOutcomesAsUnknown() throws IOException {
         List<Outcome> outcomes = List.of(
                 new Outcome.Deferred(),
                 new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),
@@ -263,7 +263,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void onlyRulesNeedFormat6() throws IOException {
+    void rulesRequireFormat6ButAuthenticatedPushDoesNot() throws IOException {
         assertThat(formatOf(TestRules.set("rules: []"))).isEqualTo(6);
         assertThat(formatOf(new dev.quorumgate.state.command.Command.Request(
                         TestPushes.put(TestPushes.key("a")), List.of("ann"), Optional.of(new UUID(1, 2)))))
@@ -271,7 +271,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void encodesResults() throws IOException {
+    void roundTripsOutcomesAndChecksTheirCount() throws IOException {
         List<Outcome> outcomes = List.of(
                 new Outcome.UnexpectedCount(7),
                 new Outcome.UnexpectedCount(0),
@@ -282,7 +282,7 @@ class CommandCodecTest {
                 new Outcome.Accepted(0, Optional.of(new Hint.DeletedSince())),
                 new Outcome.Accepted(0, Optional.of(new Hint.Unchanged())),
                 Outcome.ACCEPTED,
-                new Outcome.Forgotten(),
+                new Outcome.RetryTooLate(),
                 new Outcome.Accepted(0, Optional.of(new Hint.Repeated())),
                 new Outcome.Rejected(Outcome.Cause.LIMIT, "because", 3),
                 new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
@@ -293,9 +293,9 @@ class CommandCodecTest {
     }
 
     @Test
-    void detectsEntriesThatNoNodeCanApply() {
+    void validationRejectsCorruptAndNewerFormatEntries() {
         byte[] newer = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
-        byte[] damaged = LogEntry.newBuilder()
+        byte[] corrupt = LogEntry.newBuilder()
                 .setFormatVersion(1)
                 .addCommands(Command.newBuilder()
                         .setPush(Push.newBuilder()
@@ -310,13 +310,13 @@ class CommandCodecTest {
                 .build()
                 .toByteArray();
 
-        assertThatThrownBy(() -> CommandCodec.check(newer)).hasMessageContaining("has format 99");
-        assertThatThrownBy(() -> CommandCodec.check(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> CommandCodec.check(damaged)).hasMessageContaining("a metric of -1 bytes");
+        assertThatThrownBy(() -> CommandCodec.validateEntry(newer)).hasMessageContaining("has format 99");
+        assertThatThrownBy(() -> CommandCodec.validateEntry(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> CommandCodec.validateEntry(corrupt)).hasMessageContaining("a metric of -1 bytes");
     }
 
     @Test
-    void refusesEntriesOfANewerFormat() {
+    void rejectsEntryWithNewerLogFormat() {
         byte[] entry = LogEntry.newBuilder().setFormatVersion(99).build().toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.decode(4711, ByteBuffer.wrap(entry)))
@@ -325,7 +325,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesUnknownCommands() {
+    void rejectsUnknownCommands() {
         byte[] entry = LogEntry.newBuilder()
                 .setFormatVersion(1)
                 .addCommands(Command.getDefaultInstance())
@@ -337,7 +337,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void namesTheDamagedEntry() {
+    void reportsIndexOfCorruptEntry() {
         assertThatThrownBy(() -> CommandCodec.decode(8, ByteBuffer.wrap(new byte[] {18, 100, 1})))
                 .hasMessageContaining("log entry 8 is damaged");
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class FamilyCodecTest {
     @Test
-    void agreesWithProtobuf() throws IOException {
+    void encodesAndDecodesLikeGeneratedProtobufCode() throws IOException {
         Random random = new Random(1);
         List<Optional<String>> texts =
                 List.of(Optional.empty(), Optional.of(""), Optional.of("größe"), Optional.of("x".repeat(600)));

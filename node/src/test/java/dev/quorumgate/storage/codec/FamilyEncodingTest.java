@@ -20,19 +20,19 @@ class FamilyEncodingTest {
 
     @ParameterizedTest
     @EnumSource(MetricType.class)
-    void withAnyFieldAbsentEmptyOrLong(MetricType type) {
+    void matchesProtobufForAbsentEmptyAndLongFields(MetricType type) {
         for (Optional<String> help : TEXTS) {
             for (Optional<String> unit : TEXTS) {
                 FamilyMetadata metadata = new FamilyMetadata("größe", type, help, unit);
-                check(MetricFamily.empty(metadata));
-                check(new MetricFamily.Builder()
+                assertMatchesProtobuf(MetricFamily.empty(metadata));
+                assertMatchesProtobuf(new MetricFamily.Builder()
                         .add(List.of(new Label("job", "a")), new byte[0])
                         .build(metadata));
             }
         }
     }
 
-    private static void check(MetricFamily family) {
+    private static void assertMatchesProtobuf(MetricFamily family) {
         Family.Builder generated = Family.newBuilder()
                 .setName(family.name())
                 .setType(family.type().number())

@@ -37,35 +37,35 @@ class PushCompressionTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    void aPackedCommandIsSmallAndStatesItsSize(Command command) throws IOException {
-        EncodedCommand plain = CommandCodec.encode(command);
+    void compressesLargeCommandAndRecordsUncompressedSize(Command command) throws IOException {
+        EncodedCommand uncompressed = CommandCodec.encode(command);
 
         byte[] entry = CommandCodec.encode(List.of(CommandCodec.encode(command, 1000)));
 
-        assertThat(entry.length).isLessThan(plain.size() / 10);
+        assertThat(entry.length).isLessThan(uncompressed.size() / 10);
         assertThat(CommandCodec.formatOf(entry)).isEqualTo(LogFormat.CHECKS);
-        assertThat(CommandCodec.unpackedBytes(Arrays.copyOf(entry, CommandCodec.HEAD_BYTES)))
-                .isEqualTo(plain.size());
+        assertThat(CommandCodec.readUncompressedSize(Arrays.copyOf(entry, CommandCodec.PREFIX_BYTES)))
+                .isEqualTo(uncompressed.size());
         assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands()).containsExactly(command);
     }
 
     @Test
-    void aCommandWithinTheSizeStaysReadableForOlderMembers() {
-        EncodedCommand plain = CommandCodec.encode(PUSH);
+    void leavesCommandWithinThresholdUncompressed() {
+        EncodedCommand uncompressed = CommandCodec.encode(PUSH);
 
-        assertThat(CommandCodec.encode(PUSH, plain.size())).isEqualTo(plain);
-        assertThat(CommandCodec.unpackedBytes(CommandCodec.encode(List.of(plain))))
+        assertThat(CommandCodec.encode(PUSH, uncompressed.size())).isEqualTo(uncompressed);
+        assertThat(CommandCodec.readUncompressedSize(CommandCodec.encode(List.of(uncompressed))))
                 .isZero();
     }
 
     @Test
-    void familiesThatAreCutOffAreRefused() throws IOException {
-        ByteString packed = dev.quorumgate.proto.log.Command.parseFrom(
+    void rejectsTruncatedCompressedFamilies() throws IOException {
+        ByteString compressed = dev.quorumgate.proto.log.Command.parseFrom(
                         CommandCodec.encode(PUSH, 0).bytes())
                 .getPush()
                 .getPackedFamilies();
 
-        assertThatThrownBy(() -> PushCompression.unpack(packed.substring(0, packed.size() / 2)))
+        assertThatThrownBy(() -> PushCompression.decompress(compressed.substring(0, compressed.size() / 2)))
                 .isInstanceOf(IOException.class);
     }
 }

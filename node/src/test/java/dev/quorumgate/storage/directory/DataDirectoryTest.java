@@ -31,21 +31,21 @@ class DataDirectoryTest {
     Path temp;
 
     @Test
-    void remembersItsCluster() throws IOException {
+    void persistsIdentityAcrossReopen() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp.resolve("data"))) {
-            assertThat(directory.identity()).isEmpty();
-            directory.mark(IDENTITY);
+            assertThat(directory.readIdentity()).isEmpty();
+            directory.writeIdentity(IDENTITY);
         }
 
         try (DataDirectory directory = DataDirectory.open(temp.resolve("data"))) {
-            assertThat(directory.identity()).contains(IDENTITY);
+            assertThat(directory.readIdentity()).contains(IDENTITY);
         }
     }
 
     @Test
-    void marksAFoundingMemberLikeThePreviousVersion() throws IOException {
+    void writesBootstrapMemberIdentityInFormat1() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            directory.mark(IDENTITY);
+            directory.writeIdentity(IDENTITY);
         }
 
         assertThat(Files.readAllLines(temp.resolve("identity")).subList(1, 7))
@@ -59,37 +59,37 @@ class DataDirectoryTest {
     }
 
     @ParameterizedTest
-    @MethodSource("laterIdentities")
-    void remembersRemovedMembers(DataDirectory.Identity identity) throws IOException {
+    @MethodSource("lifecycleIdentities")
+    void roundTripsIdentityInEachMembershipState(DataDirectory.Identity identity) throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            directory.mark(identity);
+            directory.writeIdentity(identity);
 
-            assertThat(directory.identity()).contains(identity);
+            assertThat(directory.readIdentity()).contains(identity);
         }
     }
 
-    static Stream<DataDirectory.Identity> laterIdentities() {
+    static Stream<DataDirectory.Identity> lifecycleIdentities() {
         DataDirectory.Identity joining =
-                DataDirectory.Identity.joining("n4", "incarnation", NodeId.of("n4~0123abcd"), "h4:1 h4:2");
+                DataDirectory.Identity.forJoin("n4", "incarnation", NodeId.of("n4~0123abcd"), "h4:1 h4:2");
         return Stream.of(
                 joining,
-                joining.in("cluster"),
-                joining.in("cluster").founding(),
-                IDENTITY.used(),
-                joining.in("cluster").used().founding(),
-                IDENTITY.moving(NodeId.of("n1~0123abcd"), "h1:1 h1:2"),
-                IDENTITY.moving(NodeId.of("n1~0123abcd"), "h1:1 h1:2").founding(),
-                IDENTITY.removed("at log index 7 = by n2"),
-                DataDirectory.Identity.restored("n1", "cluster", "incarnation", "n1=a:1:2"));
+                joining.withClusterId("cluster"),
+                joining.withClusterId("cluster").asActiveMember(),
+                IDENTITY.withRaftMetadata(),
+                joining.withClusterId("cluster").withRaftMetadata().asActiveMember(),
+                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2"),
+                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2").asActiveMember(),
+                IDENTITY.asRemovedMember("at log index 7 = by n2"),
+                DataDirectory.Identity.forRestore("n1", "cluster", "incarnation", "n1=a:1:2"));
     }
 
     /** Reads an identity file recorded by the first version that wrote format 2. The fixture must never change. */
     @Test
-    void readsFilesOfTheFirstVersionOfFormat2() throws IOException {
+    void readsRecordedFormat2IdentityFile() throws IOException {
         Files.copy(Path.of("src/test/resources/formats/v0.1/identity-format-2"), temp.resolve("identity"));
 
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThat(directory.identity())
+            assertThat(directory.readIdentity())
                     .contains(new DataDirectory.Identity(
                             "n4",
                             "042294f6-0d48-4a28-9d85-dc4ba7af9ce7",
@@ -107,42 +107,42 @@ class DataDirectoryTest {
     }
 
     @Test
-    void keepsItsIdThroughTwoMoves() {
+    void retainsOriginalNodeIdAcrossTwoAddressChanges() {
         DataDirectory.Identity moved =
-                IDENTITY.moving(NodeId.of("n1~0123abcd"), "h1:1 h1:2").moving(NodeId.of("n1~4567abcd"), "h1:3 h1:4");
+                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2").withAddressChange(NodeId.of("n1~4567abcd"), "h1:3 h1:4");
 
         assertThat(moved.previousId()).contains(NodeId.of("n1"));
     }
 
     @Test
-    void remembersTheOtherMembers() throws IOException {
+    void persistsKnownMembers() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            directory.rememberMember("n2", "a");
-            directory.rememberMember("n3", "b");
-            directory.rememberMember("n2", "c");
+            directory.recordMemberDirectoryId("n2", "a");
+            directory.recordMemberDirectoryId("n3", "b");
+            directory.recordMemberDirectoryId("n2", "c");
         }
 
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThat(directory.knownMembers()).isEqualTo(Map.of("n2", "c", "n3", "b"));
-        }
-    }
-
-    @Test
-    void remembersTheLastStart() throws IOException {
-        ServeCommandLine start = new ServeCommandLine(List.of("--cluster.node-id=n1", "--storage.path=/my data"));
-        try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThat(directory.lastStart().flags()).isEmpty();
-            directory.rememberStart(new ServeCommandLine(List.of("--storage.path=/other")));
-            directory.rememberStart(start);
-        }
-
-        try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThat(directory.lastStart()).isEqualTo(start);
+            assertThat(directory.readMemberDirectoryIds()).isEqualTo(Map.of("n2", "c", "n3", "b"));
         }
     }
 
     @Test
-    void isUsedByOneProcessAtATime() throws IOException {
+    void persistsFlagsOfLastStartup() throws IOException {
+        ServeCommandLine commandLine = new ServeCommandLine(List.of("--cluster.node-id=n1", "--storage.path=/my data"));
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.readLastCommandLine().flags()).isEmpty();
+            directory.recordCommandLine(new ServeCommandLine(List.of("--storage.path=/other")));
+            directory.recordCommandLine(commandLine);
+        }
+
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.readLastCommandLine()).isEqualTo(commandLine);
+        }
+    }
+
+    @Test
+    void openFailsWhileDirectoryIsLocked() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
             assertThatThrownBy(() -> DataDirectory.open(directory.path()))
                     .hasMessage("data directory '" + temp + "' is in use by process "
@@ -153,33 +153,33 @@ class DataDirectoryTest {
     }
 
     @Test
-    void isReleasedByAStoppingProcess() throws Exception {
-        List<String> told = new CopyOnWriteArrayList<>();
+    void waitsForStoppingProcessToReleaseLock() throws Exception {
+        List<String> messages = new CopyOnWriteArrayList<>();
         DataDirectory stopping = DataDirectory.open(temp);
         stopping.markStopping();
 
-        CompletableFuture<DataDirectory> next = CompletableFuture.supplyAsync(() -> openAfterStop(told::add));
-        await().until(() -> !told.isEmpty());
+        CompletableFuture<DataDirectory> next = CompletableFuture.supplyAsync(() -> openAfterStop(messages::add));
+        await().until(() -> !messages.isEmpty());
         assertThat(next).isNotDone();
         stopping.close();
 
         next.get(10, TimeUnit.SECONDS).close();
-        assertThat(told)
+        assertThat(messages)
                 .containsExactly("waiting for process "
                         + ProcessHandle.current().pid() + " to stop; it uses data directory '" + temp + "'");
         DataDirectory.openIfUsedBefore(temp, Duration.ZERO).orElseThrow().close();
     }
 
-    private DataDirectory openAfterStop(Consumer<String> tell) {
+    private DataDirectory openAfterStop(Consumer<String> logger) {
         try {
-            return DataDirectory.openAfterStop(temp, Duration.ofSeconds(10), tell);
+            return DataDirectory.openAfterShutdown(temp, Duration.ofSeconds(10), logger);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     @Test
-    void isADirectory() throws IOException {
+    void rejectsPathThatIsNotDirectory() throws IOException {
         Path file = Files.createFile(temp.resolve("file"));
 
         assertThatThrownBy(() -> DataDirectory.open(file))
@@ -187,47 +187,47 @@ class DataDirectoryTest {
     }
 
     @Test
-    void detectsAMissingMark() throws IOException {
+    void detectsMissingIdentityFile() throws IOException {
         Files.createDirectories(temp.resolve("raft/group"));
 
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThatThrownBy(directory::identity)
+            assertThatThrownBy(directory::readIdentity)
                     .hasMessageContaining("has a log but no file 'identity'; put that file back");
         }
     }
 
     @Test
-    void detectsAMissingLog() throws IOException {
+    void detectsMissingRaftLog() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            directory.mark(IDENTITY);
+            directory.writeIdentity(IDENTITY);
             Files.delete(temp.resolve("raft"));
 
-            assertThatThrownBy(directory::identity).hasMessageContaining("of node 'n1' has lost its log ('raft')");
+            assertThatThrownBy(directory::readIdentity).hasMessageContaining("of node 'n1' has lost its log ('raft')");
         }
     }
 
     @Test
-    void ignoresAStartThatEndedBeforeItWasMarked() throws IOException {
+    void treatsEmptyRaftDirectoryWithoutIdentityAsNew() throws IOException {
         Files.createDirectories(temp.resolve("raft"));
 
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThat(directory.identity()).isEmpty();
+            assertThat(directory.readIdentity()).isEmpty();
         }
     }
 
     @Test
-    void refusesAMarkOfANewerFormat() throws IOException {
+    void rejectsIdentityFileWithNewerFormat() throws IOException {
         Files.writeString(temp.resolve("identity"), "format=3\n");
 
         try (DataDirectory directory = DataDirectory.open(temp)) {
-            assertThatThrownBy(directory::identity)
+            assertThatThrownBy(directory::readIdentity)
                     .hasMessageContaining("has format 3, this program reads up to 2; upgrade it");
         }
     }
 
     @ParameterizedTest
     @CsvSource({"rwxr-xr-x, live, rwx------", "rwxr-x---, live, rwxr-x---", "rwxr-xr-x, photos, rwxr-xr-x"})
-    void becomesPrivateUnlessItsOwnerSharesIt(String before, String entry, String after) throws IOException {
+    void restrictsWorldReadableDirectoryUnlessItHasUnrelatedFiles(String before, String entry, String after) throws IOException {
         Files.createDirectory(temp.resolve(entry));
         Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString(before));
 

@@ -11,27 +11,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeIdTest {
     @Test
-    void isTheNameOfAFoundingMember() {
+    void parsesPlainNameAsIdWithoutSuffix() {
         assertThat(NodeId.of("n2"))
                 .isEqualTo(new NodeId("n2", Optional.empty()))
                 .hasToString("n2");
     }
 
     @Test
-    void isNewForEachDataDirectory() {
+    void randomIdsAreUniqueAndRoundTrip() {
         SecureRandom random = new SecureRandom();
 
-        NodeId one = NodeId.random("n2", random);
-        NodeId other = NodeId.random("n2", random);
+        NodeId first = NodeId.random("n2", random);
+        NodeId second = NodeId.random("n2", random);
 
-        assertThat(one.name()).isEqualTo("n2");
-        assertThat(one).isNotEqualTo(other);
-        assertThat(NodeId.of(one.toString())).isEqualTo(one);
+        assertThat(first.name()).isEqualTo("n2");
+        assertThat(first).isNotEqualTo(second);
+        assertThat(NodeId.of(first.toString())).isEqualTo(first);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "~12345678", "n1~", "n1~1234567g", "n1~123456789", "n1~12345678~12345678"})
-    void acceptsNothingElse(String text) {
+    void rejectsMalformedIds(String text) {
         assertThatThrownBy(() -> NodeId.of(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -7,14 +7,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ServeCommandLineTest {
-    private static final ServeCommandLine LAST =
+    private static final ServeCommandLine LAST_STARTUP =
             new ServeCommandLine(List.of("--web.listen-address=:9091", "--cluster.join=h2:9192", "--storage.path=/a"));
 
     @Test
-    void changesSomeFlagsAndKeepsTheOthers() {
-        assertThat(LAST.without(Set.of("cluster.join"))
-                        .with("storage.path", "/b")
-                        .with("cluster.node-id", "n1"))
+    void editingFlagsPreservesUnrelatedFlags() {
+        assertThat(LAST_STARTUP.withoutFlags(Set.of("cluster.join"))
+                        .withFlag("storage.path", "/b")
+                        .withFlag("cluster.node-id", "n1"))
                 .hasToString("quorumgate serve --web.listen-address=:9091 --storage.path=/b --cluster.node-id=n1");
     }
 

@@ -43,68 +43,68 @@ public final class GobFiles {
     }
 
     public static byte[] of(PushgatewayGroup... groups) {
-        Out value = new Out().signed(GROUPS).unsigned(0, groups.length);
+        GobWriter value = new GobWriter().putSigned(GROUPS).putUnsigned(0, groups.length);
         for (PushgatewayGroup group : groups) {
-            value.text(group.key().toString()).unsigned(1).signed(60); // the time to live
-            value.unsigned(1, group.key().labels().size());
-            group.key().labels().forEach(label -> value.text(label.name()).text(label.value()));
-            value.unsigned(1, group.families().size());
+            value.putString(group.key().toString()).putUnsigned(1).putSigned(60); // the time to live
+            value.putUnsigned(1, group.key().labels().size());
+            group.key().labels().forEach(label -> value.putString(label.name()).putString(label.value()));
+            value.putUnsigned(1, group.families().size());
             for (MetricFamily family : group.families()) {
-                value.text(family.getName()).unsigned(1).bytes(time(group.pushedAtNanos()));
-                value.unsigned(1).bytes(family.toByteArray()).unsigned(0);
+                value.putString(family.getName()).putUnsigned(1).putBytes(encodeTime(group.pushedAtNanos()));
+                value.putUnsigned(1).putBytes(family.toByteArray()).putUnsigned(0);
             }
-            value.unsigned(0);
+            value.putUnsigned(0);
         }
-        return new Out()
-                .bytes(map(GROUPS, STRING, GROUP))
-                .bytes(struct(GROUP, List.of("TTL", "Labels", "Metrics"), INT, LABELS, FAMILIES))
-                .bytes(map(LABELS, STRING, STRING))
-                .bytes(map(FAMILIES, STRING, FAMILY))
-                .bytes(struct(FAMILY, List.of("Timestamp", "GobbableMetricFamily"), OPAQUE, OPAQUE))
-                .bytes(new Out().signed(-OPAQUE).unsigned(5, 0, 0).toByteArray())
-                .bytes(value.toByteArray())
+        return new GobWriter()
+                .putBytes(encodeMapType(GROUPS, STRING, GROUP))
+                .putBytes(encodeStructType(GROUP, List.of("TTL", "Labels", "Metrics"), INT, LABELS, FAMILIES))
+                .putBytes(encodeMapType(LABELS, STRING, STRING))
+                .putBytes(encodeMapType(FAMILIES, STRING, FAMILY))
+                .putBytes(encodeStructType(FAMILY, List.of("Timestamp", "GobbableMetricFamily"), OPAQUE, OPAQUE))
+                .putBytes(new GobWriter().putSigned(-OPAQUE).putUnsigned(5, 0, 0).toByteArray())
+                .putBytes(value.toByteArray())
                 .toByteArray();
     }
 
     /** Returns a file whose first map key is a recursive struct, nested to the given depth. */
-    static byte[] nested(int depth) {
-        Out value = new Out().signed(GROUPS).unsigned(0, 1);
-        IntStream.range(0, depth).forEach(level -> value.unsigned(1));
-        return new Out()
-                .bytes(map(GROUPS, GROUP, GROUP))
-                .bytes(struct(GROUP, List.of("Labels", "Metrics"), GROUP, GROUP))
-                .bytes(value.toByteArray())
+    static byte[] deeplyNestedFile(int depth) {
+        GobWriter value = new GobWriter().putSigned(GROUPS).putUnsigned(0, 1);
+        IntStream.range(0, depth).forEach(level -> value.putUnsigned(1));
+        return new GobWriter()
+                .putBytes(encodeMapType(GROUPS, GROUP, GROUP))
+                .putBytes(encodeStructType(GROUP, List.of("Labels", "Metrics"), GROUP, GROUP))
+                .putBytes(value.toByteArray())
                 .toByteArray();
     }
 
-    private static byte[] time(long nanos) {
+    private static byte[] encodeTime(long nanos) {
         return ByteBuffer.allocate(15)
                 .put((byte) 1)
                 .putLong(TimeUnit.NANOSECONDS.toSeconds(nanos) + 62_135_596_800L)
                 .array();
     }
 
-    private static byte[] map(int id, int key, int element) {
-        return new Out()
-                .signed(-id)
-                .unsigned(4, 2)
-                .signed(key)
-                .unsigned(1)
-                .signed(element)
-                .unsigned(0, 0)
+    private static byte[] encodeMapType(int id, int key, int element) {
+        return new GobWriter()
+                .putSigned(-id)
+                .putUnsigned(4, 2)
+                .putSigned(key)
+                .putUnsigned(1)
+                .putSigned(element)
+                .putUnsigned(0, 0)
                 .toByteArray();
     }
 
-    private static byte[] struct(int id, List<String> names, int... types) {
-        Out out = new Out().signed(-id).unsigned(3, 2, types.length);
+    private static byte[] encodeStructType(int id, List<String> names, int... types) {
+        GobWriter out = new GobWriter().putSigned(-id).putUnsigned(3, 2, types.length);
         for (int i = 0; i < types.length; i++) {
-            out.unsigned(1).text(names.get(i)).unsigned(1).signed(types[i]).unsigned(0);
+            out.putUnsigned(1).putString(names.get(i)).putUnsigned(1).putSigned(types[i]).putUnsigned(0);
         }
-        return out.unsigned(0, 0).toByteArray();
+        return out.putUnsigned(0, 0).toByteArray();
     }
 
-    private static final class Out extends ByteArrayOutputStream {
-        Out unsigned(long... numbers) {
+    private static final class GobWriter extends ByteArrayOutputStream {
+        GobWriter putUnsigned(long... numbers) {
             for (long number : numbers) {
                 if (number < 128) {
                     write((int) number);
@@ -118,17 +118,17 @@ public final class GobFiles {
             return this;
         }
 
-        Out signed(long number) {
-            return unsigned(number < 0 ? ~number << 1 | 1 : number << 1);
+        GobWriter putSigned(long number) {
+            return putUnsigned(number < 0 ? ~number << 1 | 1 : number << 1);
         }
 
-        Out bytes(byte[] bytes) {
-            unsigned(bytes.length).writeBytes(bytes);
+        GobWriter putBytes(byte[] bytes) {
+            putUnsigned(bytes.length).writeBytes(bytes);
             return this;
         }
 
-        Out text(String text) {
-            return bytes(text.getBytes(StandardCharsets.UTF_8));
+        GobWriter putString(String text) {
+            return putBytes(text.getBytes(StandardCharsets.UTF_8));
         }
     }
 }

@@ -17,7 +17,7 @@ class PersistenceFileFuzzTest {
         try {
             for (PushgatewayGroup group : PersistenceFileTest.read(file)) {
                 assertThat(group.key().job()).isNotEmpty();
-                assertThat(group.body().size()).isLessThan(2 * file.length);
+                assertThat(group.toPushBody().size()).isLessThan(2 * file.length);
             }
         } catch (IOException e) {
             assertThat(e.getMessage()).contains("'f'").hasSizeLessThan(1500);

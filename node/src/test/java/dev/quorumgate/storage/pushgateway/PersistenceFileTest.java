@@ -28,8 +28,8 @@ class PersistenceFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1.5.1", "1.11.2"})
-    void readsTheFileOfARealPushgateway(String version) throws IOException {
-        List<PushgatewayGroup> groups = read(real(version));
+    void readsFileWrittenByRealPushgateway(String version) throws IOException {
+        List<PushgatewayGroup> groups = read(loadFixture(version));
         groups.sort(Comparator.comparing(PushgatewayGroup::key));
 
         assertThat(groups)
@@ -47,57 +47,57 @@ class PersistenceFileTest {
     }
 
     @Test
-    void readsTheFileOfAForkWithoutTheTimeGauges() throws IOException {
+    void readsFileFromPushgatewayForkWithoutPushTimeGauges() throws IOException {
         PushgatewayGroup[] groups = {GobFiles.group("é", 1_700_000_000, "a", "b"), GobFiles.group("other", 5, "a")};
 
         assertThat(read(GobFiles.of(groups))).containsExactly(groups);
     }
 
     @Test
-    void aFileMayHaveNoGroups() throws IOException {
+    void acceptsFileWithoutGroups() throws IOException {
         assertThat(read(new byte[0])).isEmpty();
         assertThat(read(GobFiles.of())).isEmpty();
     }
 
     @Test
-    void refusesAFileThatIsCutOffAnywhere() throws IOException {
-        byte[] whole = real("1.11.2");
-        for (int length = 1; length < whole.length; length++) {
-            byte[] part = Arrays.copyOf(whole, length);
+    void rejectsFileTruncatedAtAnyByte() throws IOException {
+        byte[] intact = loadFixture("1.11.2");
+        for (int length = 1; length < intact.length; length++) {
+            byte[] truncated = Arrays.copyOf(intact, length);
             assertThatIOException()
-                    .isThrownBy(() -> read(part))
+                    .isThrownBy(() -> read(truncated))
                     .withMessageContainingAll("'f' is truncated", "at byte");
         }
     }
 
     @Test
-    void namesTheDamage() {
-        byte[] whole = GobFiles.of(GobFiles.group("j", 5, "m"));
-        byte[] badMessage = whole.clone();
-        badMessage[whole.length - 14] = 100; // the length of the gauge
+    void errorMessageDescribesCorruption() {
+        byte[] intact = GobFiles.of(GobFiles.group("j", 5, "m"));
+        byte[] badMessage = intact.clone();
+        badMessage[intact.length - 14] = 100; // the length of the gauge
 
         assertThatIOException()
                 .isThrownBy(() -> read(badMessage))
                 .withMessageContaining("the metric \"m\" of the group {job=\"j\"} is not a valid protobuf message");
         assertThatIOException()
-                .isThrownBy(() -> read(Arrays.copyOf(whole, whole.length + 1)))
+                .isThrownBy(() -> read(Arrays.copyOf(intact, intact.length + 1)))
                 .withMessageContaining("more data follows the last group");
         assertThatIOException()
                 .isThrownBy(() -> read("# TYPE m gauge\nm 1\n".repeat(20).getBytes(StandardCharsets.UTF_8)))
                 .withMessageContaining("not a Pushgateway persistence file");
         assertThatIOException()
-                .isThrownBy(() -> read(GobFiles.nested(100_000)))
+                .isThrownBy(() -> read(GobFiles.deeplyNestedFile(100_000)))
                 .withMessageContaining("nested more than");
     }
 
     @Test
-    void refusesAGroupBeyondTheLimit() {
+    void rejectsGroupExceedingSizeLimit() {
         assertThatThrownBy(() -> read(GobFiles.of(GobFiles.group("j", 5, "m".repeat(GROUP_BYTES_MAX)))))
                 .isInstanceOf(PersistenceFile.GroupTooLargeException.class)
                 .hasMessage("the group {job=\"j\"} in 'f' has more than 64 KiB");
     }
 
-    private static byte[] real(String version) throws IOException {
+    private static byte[] loadFixture(String version) throws IOException {
         try (InputStream in =
                 PersistenceFileTest.class.getResourceAsStream("PersistenceFileFuzzTestInputs/read/" + version)) {
             return Objects.requireNonNull(in).readAllBytes();

@@ -15,7 +15,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,27 +47,27 @@ class GroupStoreTest {
 
     /** Distinguishes I/O errors from corruption, because a member with a corrupt store gets replaced. */
     @Test
-    void anIoErrorIsNoDamage() throws IOException {
-        Path gone = Files.createDirectories(directory.resolve("gone"));
+    void ioErrorIsNotReportedAsCorruption() throws IOException {
+        Path emptyDirectory = Files.createDirectories(directory.resolve("gone"));
 
-        assertThatThrownBy(() -> ReadOnlyStore.open(gone, directory.resolve("snapshot")))
+        assertThatThrownBy(() -> ReadOnlyStore.open(emptyDirectory, directory.resolve("snapshot")))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(CorruptStoreException.class)
                 .hasMessageStartingWith("the store in '" + directory.resolve("snapshot") + "' cannot be opened: ");
     }
 
     @Test
-    void theManifestOfASnapshotStaysSmall() throws IOException {
+    void manifestStaysSmallAfterManyCheckpoints() throws IOException {
         Path snapshot = directory.resolve("snapshot");
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (int i = 0; i < 200; i++) {
                 // The MANIFEST has the last key of each file.
-                groups = CommandExecutor.apply(
-                                groups, new Batch(i, i, List.of(TestPushes.put(TestPushes.key("x".repeat(900) + i)))))
+                view = CommandExecutor.apply(
+                                view, new Batch(i, i, List.of(TestPushes.put(TestPushes.key("x".repeat(900) + i)))))
                         .next();
-                WorkingCopy.delete(snapshot);
-                store.checkpoint(groups, 7, snapshot);
+                WorkingCopy.deleteRecursively(snapshot);
+                store.checkpoint(view, 7, snapshot);
             }
         }
 
@@ -82,50 +82,50 @@ class GroupStoreTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void loadsTheViewOfACheckpoint(int seed) throws IOException {
+    void loadsStateAsOfCheckpoint(int seed) throws IOException {
         Random random = new Random(seed);
         List<Batch> log = switch (seed % 4) {
-            case 0 -> new RandomLog(seed, 30).batchesWithHistory(80);
-            case 1 -> new RandomRuleLog(seed, StateView.EMPTY).batches(200);
-            case 2 -> new RandomExports(seed, true).batches(150);
-            default -> new RandomRunLog(seed).batches(200);
+            case 0 -> new RandomLog(seed, 30).generateWithRestores(80);
+            case 1 -> new RandomRuleLog(seed, StateView.EMPTY).generateBatches(200);
+            case 2 -> new RandomExports(seed, true).generateBatches(150);
+            default -> new RandomRunLog(seed).generateBatches(200);
         };
         StateView atCheckpoint = StateView.EMPTY;
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (int i = 0; i < log.size(); i++) {
-                groups = CommandExecutor.apply(groups, log.get(i)).next();
+                view = CommandExecutor.apply(view, log.get(i)).next();
                 if (random.nextInt(5) == 0) {
-                    store.write(groups);
+                    store.write(view);
                 }
                 if (i == log.size() / 2) {
-                    store.checkpoint(groups, 7, directory.resolve("checkpoint"));
-                    atCheckpoint = groups;
+                    store.checkpoint(view, 7, directory.resolve("checkpoint"));
+                    atCheckpoint = view;
                 }
             }
         }
 
-        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
+        WorkingCopy.create(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            GroupStore.Content content = store.load();
+            GroupStore.LoadedState content = store.load();
 
             assertThat(content.appliedTerm()).isEqualTo(7);
-            assertThat(Views.dump(content.groups())).isEqualTo(Views.dump(atCheckpoint));
+            assertThat(TestStateViews.dump(content.view())).isEqualTo(TestStateViews.dump(atCheckpoint));
         }
     }
 
     @Test
-    void remembersTheDeletionOfAnImportedGroup() throws IOException {
+    void persistsDeletionTimeOfImportedGroup() throws IOException {
         GroupingKey key = TestPushes.key("a");
-        Command.Times times = new Command.Times(5, 0);
+        Command.ImportMetadata times = new Command.ImportMetadata(5, 0);
         List<Command> commands = List.of(
-                ((Command.Push) TestPushes.put(key)).importedWith(times),
-                ((Command.Push) TestPushes.put(TestPushes.key("b"))).importedWith(times),
+                ((Command.Push) TestPushes.put(key)).asImport(times),
+                ((Command.Push) TestPushes.put(TestPushes.key("b"))).asImport(times),
                 new Command.Delete(key));
-        fill(directory.resolve("live"), List.of(new Batch(0, 100, commands)), directory.resolve("checkpoint"));
+        applyAndCheckpoint(directory.resolve("live"), List.of(new Batch(0, 100, commands)), directory.resolve("checkpoint"));
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
-            ImportedKeys imports = store.load().groups().history().imports();
+            ImportedKeys imports = store.load().view().history().imports();
             assertThat(imports.byKeyHash().size()).isEqualTo(2);
             assertThat(Objects.requireNonNull(imports.byKeyHash().get(key.hash64()))
                             .deletedAtNanos())
@@ -138,114 +138,114 @@ class GroupStoreTest {
      * snapshot.
      */
     @Test
-    void aStoreWithoutAHistoryKeepsTheFirstFormat() throws Exception {
-        fill(directory.resolve("live"), new RandomLog(1, 0).batches(20), directory.resolve("checkpoint"));
+    void usesFormat1WithoutJobOrTrashRecords() throws Exception {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(20), directory.resolve("checkpoint"));
 
-        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+        assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
                 .isEqualTo(1);
     }
 
     @Test
-    void aStoreWithAHistoryHasTheSecondFormat() throws Exception {
-        fill(directory.resolve("live"), new RandomLog(1, 0).batchesWithHistory(20), directory.resolve("checkpoint"));
+    void usesFormat2WithJobOrTrashRecords() throws Exception {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateWithRestores(20), directory.resolve("checkpoint"));
 
-        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+        assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
                 .isEqualTo(2);
     }
 
     @Test
-    void aStoreWithRulesHasTheThirdFormat() throws Exception {
-        fill(
+    void usesFormat3WithRules() throws Exception {
+        applyAndCheckpoint(
                 directory.resolve("live"),
-                new RandomRuleLog(1, StateView.EMPTY).batches(200),
+                new RandomRuleLog(1, StateView.EMPTY).generateBatches(200),
                 directory.resolve("checkpoint"));
 
-        assertThat(MetaRecord.parseFrom(meta(Optional.empty())).getFormatVersion())
+        assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
                 .isEqualTo(3);
     }
 
     /** Does not wait for a flush, because RocksDB blocks writes while two memtables are full. */
     @Test
-    void aSmallStoreKeepsFewWritesInMemory() throws IOException {
+    void smallStoreBoundsUnflushedBytes() throws IOException {
         String help = "x".repeat(100_000);
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (int i = 0; i < 100; i++) {
                 Command push =
-                        TestPushes.put(TestPushes.key("a"), TestPushes.described("m", help + i, TestPushes.metric(i)));
-                groups = CommandExecutor.apply(groups, new Batch(i, 0, List.of(push)))
+                        TestPushes.put(TestPushes.key("a"), TestPushes.gaugeWithHelp("m", help + i, TestPushes.metric(i)));
+                view = CommandExecutor.apply(view, new Batch(i, 0, List.of(push)))
                         .next();
-                store.write(groups);
+                store.write(view);
 
-                assertThat(store.unwrittenBytes()).isLessThan(3 << 20);
+                assertThat(store.unflushedBytes()).isLessThan(3 << 20);
             }
         }
     }
 
     @Test
-    void isEmptyAtFirst() throws IOException {
+    void newStoreLoadsEmptyState() throws IOException {
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            assertThat(store.load().groups()).isSameAs(StateView.EMPTY);
+            assertThat(store.load().view()).isSameAs(StateView.EMPTY);
         }
     }
 
     @Test
-    void aWipeLeavesOnlyWhatCameLater() throws IOException {
-        List<Batch> log = new RandomLog(4, 0).batches(60);
+    void persistsOnlyGroupsPushedAfterWipe() throws IOException {
+        List<Batch> log = new RandomLog(4, 0).generateBatches(60);
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (Batch batch : log) {
-                groups = CommandExecutor.apply(groups, batch).next();
+                view = CommandExecutor.apply(view, batch).next();
             }
-            store.write(groups);
-            long index = groups.position().appliedIndex();
-            groups = CommandExecutor.apply(
-                            CommandExecutor.apply(groups, new Batch(index + 1, 0, List.of(new Command.Wipe())))
+            store.write(view);
+            long index = view.position().appliedIndex();
+            view = CommandExecutor.apply(
+                            CommandExecutor.apply(view, new Batch(index + 1, 0, List.of(new Command.Wipe())))
                                     .next(),
                             new Batch(index + 2, 0, List.of(TestPushes.put(TestPushes.key("after")))))
                     .next();
-            store.checkpoint(groups, 1, directory.resolve("checkpoint"));
+            store.checkpoint(view, 1, directory.resolve("checkpoint"));
 
-            assertThat(groups.byKey().size()).isEqualTo(1);
+            assertThat(view.byKey().size()).isEqualTo(1);
             try (GroupStore copy = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
-                assertThat(Views.dump(copy.load().groups())).isEqualTo(Views.dump(groups));
+                assertThat(TestStateViews.dump(copy.load().view())).isEqualTo(TestStateViews.dump(view));
             }
         }
     }
 
     @Test
-    void writesToACopyDoNotChangeTheCheckpoint() throws IOException {
-        List<Batch> log = new RandomLog(3, 0).batches(60);
-        StateView half = fill(directory.resolve("live"), log.subList(0, 30), directory.resolve("checkpoint"));
-        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
-        fill(directory.resolve("live"), log.subList(30, 60), directory.resolve("later"));
+    void writesToWorkingCopyDoNotChangeCheckpoint() throws IOException {
+        List<Batch> log = new RandomLog(3, 0).generateBatches(60);
+        StateView atCheckpoint = applyAndCheckpoint(directory.resolve("live"), log.subList(0, 30), directory.resolve("checkpoint"));
+        WorkingCopy.create(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
+        applyAndCheckpoint(directory.resolve("live"), log.subList(30, 60), directory.resolve("later"));
 
-        WorkingCopy.make(Optional.of(directory.resolve("checkpoint")), directory.resolve("again"));
+        WorkingCopy.create(Optional.of(directory.resolve("checkpoint")), directory.resolve("again"));
         try (GroupStore store = GroupStore.open(directory.resolve("again"), CLUSTER)) {
-            assertThat(Views.dump(store.load().groups())).isEqualTo(Views.dump(half));
+            assertThat(TestStateViews.dump(store.load().view())).isEqualTo(TestStateViews.dump(atCheckpoint));
         }
     }
 
     @Test
-    void storesTheIndexOfEntriesWithoutCommands() throws IOException {
-        StateView groups;
+    void persistsAppliedIndexOfEntriesWithoutCommands() throws IOException {
+        StateView view;
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
-            groups = CommandExecutor.apply(
-                            store.load().groups(),
-                            new RandomLog(1, 0).batches(1).get(0))
+            view = CommandExecutor.apply(
+                            store.load().view(),
+                            new RandomLog(1, 0).generateBatches(1).get(0))
                     .next()
-                    .at(1000);
-            store.checkpoint(groups, 2, directory.resolve("checkpoint"));
+                    .withAppliedIndex(1000);
+            store.checkpoint(view, 2, directory.resolve("checkpoint"));
         }
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
-            assertThat(store.load().groups().position()).isEqualTo(groups.position());
+            assertThat(store.load().view().position()).isEqualTo(view.position());
         }
     }
 
     @Test
-    void refusesAStoreOfAnotherCluster() throws IOException {
-        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
+    void rejectsStoreOfAnotherCluster() throws IOException {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), "c2")) {
             assertThatThrownBy(store::load)
@@ -255,9 +255,9 @@ class GroupStoreTest {
     }
 
     @Test
-    void refusesTheResultOfANewerLogFormatAsIntact() throws Exception {
-        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
-        meta(Optional.of(MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
+    void rejectsNewerLogFormatWithoutReportingCorruption() throws Exception {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
+        readOrReplaceMeta(Optional.of(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).toBuilder()
                 .setLogFormat(99)
                 .clearChecksum()
                 .build()
@@ -271,13 +271,13 @@ class GroupStoreTest {
     }
 
     @Test
-    void refusesAStoreOfANewerFormatAsIntact() throws Exception {
-        fill(directory.resolve("live"), new RandomLog(1, 0).batches(5), directory.resolve("checkpoint"));
-        MetaRecord newer = MetaRecord.parseFrom(meta(Optional.empty())).toBuilder()
+    void rejectsNewerStoreFormatWithoutReportingCorruption() throws Exception {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
+        MetaRecord newer = MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).toBuilder()
                 .setFormatVersion(99)
                 .clearChecksum()
                 .build();
-        meta(Optional.of(newer.toByteArray()));
+        readOrReplaceMeta(Optional.of(newer.toByteArray()));
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             assertThatThrownBy(store::load)
@@ -289,8 +289,8 @@ class GroupStoreTest {
     }
 
     @Test
-    void detectsDamage() throws IOException {
-        fill(directory.resolve("live"), new RandomLog(5, 0).batches(40), directory.resolve("checkpoint"));
+    void detectsCorruptSstFile() throws IOException {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
         Path table;
         try (Stream<Path> files = Files.list(directory.resolve("checkpoint"))) {
             table = files.filter(file -> file.toString().endsWith(".sst"))
@@ -314,41 +314,41 @@ class GroupStoreTest {
      * Corrupts each byte of the metadata record, whose content later commands depend on and no other record duplicates.
      */
     @Test
-    void detectsEachDamagedByteOfItsMetadata() throws Exception {
-        fill(directory.resolve("live"), new RandomLog(5, 0).batches(40), directory.resolve("checkpoint"));
-        byte[] valid = meta(Optional.empty());
+    void detectsCorruptionInEveryMetadataByte() throws Exception {
+        applyAndCheckpoint(directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
+        byte[] valid = readOrReplaceMeta(Optional.empty());
 
-        for (int at = 0; at < valid.length; at++) {
-            byte[] damaged = valid.clone();
-            damaged[at] ^= (byte) (1 << at % 7);
-            meta(Optional.of(damaged));
+        for (int offset = 0; offset < valid.length; offset++) {
+            byte[] corrupt = valid.clone();
+            corrupt[offset] ^= (byte) (1 << offset % 7);
+            readOrReplaceMeta(Optional.of(corrupt));
 
             try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
-                assertThatThrownBy(store::load).as("byte %d", at).isInstanceOf(CorruptStoreException.class);
+                assertThatThrownBy(store::load).as("byte %d", offset).isInstanceOf(CorruptStoreException.class);
             }
         }
     }
 
     /** Returns the checkpoint's metadata record, after overwriting it with {@code replacement} if present. */
-    private byte[] meta(Optional<byte[]> replacement) throws RocksDBException {
-        try (Options options = RocksSettings.options();
+    private byte[] readOrReplaceMeta(Optional<byte[]> replacement) throws RocksDBException {
+        try (Options options = RocksSettings.createOptions();
                 RocksDB database =
                         RocksDB.open(options, directory.resolve("checkpoint").toString())) {
             if (replacement.isPresent()) {
-                database.put(StoreKeys.meta(), replacement.get());
+                database.put(StoreKeys.metaKey(), replacement.get());
             }
-            return Objects.requireNonNull(database.get(StoreKeys.meta()));
+            return Objects.requireNonNull(database.get(StoreKeys.metaKey()));
         }
     }
 
-    private static StateView fill(Path live, List<Batch> log, Path checkpoint) throws IOException {
+    private static StateView applyAndCheckpoint(Path live, List<Batch> log, Path checkpoint) throws IOException {
         try (GroupStore store = GroupStore.open(live, CLUSTER)) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (Batch batch : log) {
-                groups = CommandExecutor.apply(groups, batch).next();
+                view = CommandExecutor.apply(view, batch).next();
             }
-            store.checkpoint(groups, 1, checkpoint);
-            return groups;
+            store.checkpoint(view, 1, checkpoint);
+            return view;
         }
     }
 }

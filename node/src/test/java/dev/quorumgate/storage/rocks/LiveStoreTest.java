@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveStoreTest {
     @Test
-    void takesSnapshotsAgainAfterAWriteAndTheRebuildHaveFailed(@TempDir Path directory) throws IOException {
-        StateView view = CommandExecutor.tried(
+    void checkpointSucceedsAfterFailedWriteAndFailedRebuild(@TempDir Path directory) throws IOException {
+        StateView view = CommandExecutor.dryRun(
                         StateView.EMPTY,
                         new Command.RecordFailure(
                                 GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
@@ -32,12 +32,12 @@ class LiveStoreTest {
             Files.move(data, directory.resolve("gone"));
             Files.createFile(data);
             assertThatThrownBy(() -> store.checkpoint(view, 1, snapshot)).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> store.follow(view)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> store.writeChanges(view)).isInstanceOf(IOException.class);
 
             Files.delete(data);
             Files.createDirectory(data);
             store.checkpoint(view, 1, snapshot);
-            assertThat(store.open(Optional.of(snapshot)).groups().position()).isEqualTo(view.position());
+            assertThat(store.open(Optional.of(snapshot)).view().position()).isEqualTo(view.position());
         } finally {
             store.close();
         }

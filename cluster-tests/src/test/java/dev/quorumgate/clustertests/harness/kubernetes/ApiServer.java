@@ -42,11 +42,11 @@ final class ApiServer {
     }
 
     /** Returns a string field, or an empty string if the field is absent. */
-    static String text(JsonObject object, String key) {
+    static String stringField(JsonObject object, String key) {
         return object.has(key) ? object.get(key).getAsString() : "";
     }
 
-    static List<String> texts(JsonObject object, String key) {
+    static List<String> stringListField(JsonObject object, String key) {
         return object.has(key)
                 ? object.getAsJsonArray(key).asList().stream()
                         .map(JsonElement::getAsString)

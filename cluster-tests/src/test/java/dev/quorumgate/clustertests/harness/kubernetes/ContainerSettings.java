@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.harness.kubernetes;
 
-import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.text;
-import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.texts;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringListField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
@@ -31,15 +31,15 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     }
 
     String namespace() {
-        return text(at(pod, "metadata"), "namespace");
+        return stringField(objectAt(pod, "metadata"), "namespace");
     }
 
-    String machine() {
-        return text(at(pod, "spec"), "nodeName").substring(1);
+    String machineNumber() {
+        return stringField(objectAt(pod, "spec"), "nodeName").substring(1);
     }
 
-    Path image() {
-        return Path.of("registry", text(container(), "image").replaceAll("[/:]", "_"))
+    Path imagePath() {
+        return Path.of("registry", stringField(container(), "image").replaceAll("[/:]", "_"))
                 .toAbsolutePath();
     }
 
@@ -47,33 +47,33 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
      * Returns true for an HAProxy container, which runs the host's HAProxy with the image's command and stop signal.
      */
     boolean isHaProxy() {
-        return text(container(), "image").matches("(docker\\.io/library/)?haproxy:.*");
+        return stringField(container(), "image").matches("(docker\\.io/library/)?haproxy:.*");
     }
 
     /** Writes the settings file. Rereads the ConfigMaps, as Kubernetes does at each container startup. */
     void write() throws IOException, InterruptedException {
-        JsonObject security = at(pod, "spec", "securityContext");
+        JsonObject security = objectAt(pod, "spec", "securityContext");
         Map<String, List<String>> settings =
-                new TreeMap<>(Map.of("environment", environment(), "mounts", mounts(), "command", command()));
+                new TreeMap<>(Map.of("environment", buildEnvironment(), "mounts", prepareMounts(), "command", buildCommand()));
         Map.of(
                         "name",
                         name(pod),
                         "namespace",
                         namespace(),
                         "subdomain",
-                        text(at(pod, "spec"), "subdomain"),
+                        stringField(objectAt(pod, "spec"), "subdomain"),
                         "machine",
-                        machine(),
+                        machineNumber(),
                         "number",
                         Integer.toString(number),
                         "image",
-                        image().toString(),
+                        imagePath().toString(),
                         "user",
-                        text(security, "runAsUser"),
+                        stringField(security, "runAsUser"),
                         "group",
-                        text(security, "runAsGroup"),
+                        stringField(security, "runAsGroup"),
                         "fs_group",
-                        text(security, "fsGroup"))
+                        stringField(security, "fsGroup"))
                 .forEach((key, value) -> settings.put(key, List.of(value)));
         List<String> lines = new ArrayList<>();
         settings.forEach((key, values) -> lines.add(values.stream()
@@ -82,84 +82,84 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         Files.write(Files.createDirectories(directory()).resolve("settings"), lines);
     }
 
-    private List<String> command() {
-        List<String> command = new ArrayList<>(texts(container(), "command"));
+    private List<String> buildCommand() {
+        List<String> command = new ArrayList<>(stringListField(container(), "command"));
         if (command.isEmpty()) {
             command.addAll(
                     isHaProxy()
                             ? List.of("haproxy", "-W", "-db", "-f", "/usr/local/etc/haproxy/haproxy.cfg")
                             : List.of("entrypoint"));
         }
-        command.addAll(texts(container(), "args"));
+        command.addAll(stringListField(container(), "args"));
         return command;
     }
 
-    private List<String> environment() throws IOException, InterruptedException {
-        Map<String, String> all = new TreeMap<>(Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin"));
-        for (JsonObject source : list(container(), "envFrom")) {
-            all.putAll(data("configmaps", text(at(source, "configMapRef"), "name")));
+    private List<String> buildEnvironment() throws IOException, InterruptedException {
+        Map<String, String> variables = new TreeMap<>(Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin"));
+        for (JsonObject source : objectList(container(), "envFrom")) {
+            variables.putAll(fetchResourceData("configmaps", stringField(objectAt(source, "configMapRef"), "name")));
         }
-        for (JsonObject each : list(container(), "env")) {
-            all.put(
-                    text(each, "name"),
-                    each.has("valueFrom")
-                            ? text(
-                                    at(pod, "metadata"),
-                                    text(at(each, "valueFrom", "fieldRef"), "fieldPath")
+        for (JsonObject variable : objectList(container(), "env")) {
+            variables.put(
+                    stringField(variable, "name"),
+                    variable.has("valueFrom")
+                            ? stringField(
+                                    objectAt(pod, "metadata"),
+                                    stringField(objectAt(variable, "valueFrom", "fieldRef"), "fieldPath")
                                             .replace("metadata.", ""))
-                            : VARIABLE.matcher(text(each, "value"))
-                                    .replaceAll(found -> all.getOrDefault(found.group(1), "")));
+                            : VARIABLE.matcher(stringField(variable, "value"))
+                                    .replaceAll(found -> variables.getOrDefault(found.group(1), "")));
         }
-        return all.entrySet().stream()
-                .map(each -> each.getKey() + "=" + each.getValue())
+        return variables.entrySet().stream()
+                .map(variable -> variable.getKey() + "=" + variable.getValue())
                 .toList();
     }
 
-    private List<String> mounts() throws IOException, InterruptedException {
+    private List<String> prepareMounts() throws IOException, InterruptedException {
         List<String> mounts = new ArrayList<>();
-        for (JsonObject volume : list(at(pod, "spec"), "volumes")) {
+        for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
             Path source = volume.has("persistentVolumeClaim")
-                    ? Kubelet.directoryOf(
-                            get("persistentvolumeclaims", text(at(volume, "persistentVolumeClaim"), "claimName")))
-                    : fill(volume);
-            Shell.require(List.of(
+                    ? Kubelet.volumeDirectory(
+                            fetchResource("persistentvolumeclaims", stringField(objectAt(volume, "persistentVolumeClaim"), "claimName")))
+                    : populateVolume(volume);
+            Shell.runChecked(List.of(
                     "install",
                     "-d",
                     "-m",
                     "2775",
                     "-g",
-                    text(at(pod, "spec", "securityContext"), "fsGroup"),
+                    stringField(objectAt(pod, "spec", "securityContext"), "fsGroup"),
                     source.toString()));
-            list(container(), "volumeMounts").stream()
+            objectList(container(), "volumeMounts").stream()
                     .filter(mount -> mount.get("name").equals(volume.get("name")))
-                    .forEach(mount -> mounts.add(source + ":" + text(mount, "mountPath")));
+                    .forEach(mount -> mounts.add(source + ":" + stringField(mount, "mountPath")));
         }
         return mounts;
     }
 
     void renewSecrets() throws IOException, InterruptedException {
-        for (JsonObject volume : list(at(pod, "spec"), "volumes")) {
+        for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
             if (volume.has("secret")) {
-                fill(volume);
+                populateVolume(volume);
             }
         }
     }
 
-    private Path fill(JsonObject volume) throws IOException, InterruptedException {
-        Path target = Files.createDirectories(directory().resolve(number + "-" + text(volume, "name")));
+    private Path populateVolume(JsonObject volume) throws IOException, InterruptedException {
+        Path target = Files.createDirectories(directory().resolve(number + "-" + stringField(volume, "name")));
         Map<String, String> files = new TreeMap<>(Comparator.reverseOrder()); // a key before its certificate
         if (volume.has("configMap")) {
-            files.putAll(data("configmaps", text(at(volume, "configMap"), "name")));
+            files.putAll(fetchResourceData("configmaps", stringField(objectAt(volume, "configMap"), "name")));
         } else if (volume.has("secret")) {
-            data("secrets", text(at(volume, "secret"), "secretName"))
+            fetchResourceData("secrets", stringField(objectAt(volume, "secret"), "secretName"))
                     .forEach((file, text) ->
                             files.put(file, new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
         }
-        for (Map.Entry<String, String> each : files.entrySet()) {
-            Path file = target.resolve(each.getKey());
-            if (Files.notExists(file) || !Files.readString(file).equals(each.getValue())) {
+        for (Map.Entry<String, String> entry : files.entrySet()) {
+            Path file = target.resolve(entry.getKey());
+            if (Files.notExists(file) || !Files.readString(file).equals(entry.getValue())) {
                 Files.move(
-                        Files.writeString(target.resolve(".next"), each.getValue()),
+                        Files.writeString(target.resolve(".next"), entry.getValue()),
                         file,
                         StandardCopyOption.ATOMIC_MOVE);
             }
@@ -167,16 +167,16 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         return target;
     }
 
-    private Map<String, String> data(String kind, String name) throws IOException, InterruptedException {
-        JsonObject object = get(kind, name);
+    private Map<String, String> fetchResourceData(String kind, String name) throws IOException, InterruptedException {
+        JsonObject object = fetchResource(kind, name);
         return object.has("data")
-                ? at(object, "data").entrySet().stream()
+                ? objectAt(object, "data").entrySet().stream()
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, each -> each.getValue().getAsString()))
                 : Map.of();
     }
 
-    private JsonObject get(String kind, String name) throws IOException, InterruptedException {
+    private JsonObject fetchResource(String kind, String name) throws IOException, InterruptedException {
         return ApiServer.get("namespaces/" + namespace() + "/" + kind + "/" + name);
     }
 }

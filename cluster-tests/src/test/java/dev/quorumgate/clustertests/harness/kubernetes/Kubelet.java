@@ -1,8 +1,8 @@
 package dev.quorumgate.clustertests.harness.kubernetes;
 
-import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.text;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
@@ -30,19 +30,19 @@ public final class Kubelet {
         Kubelet kubelet = new Kubelet();
         System.out.println(READY);
         while (true) {
-            provideVolumes();
-            kubelet.followPods();
+            provisionVolumes();
+            kubelet.reconcilePods();
             TimeUnit.MILLISECONDS.sleep(500);
         }
     }
 
-    static Path directoryOf(JsonObject claim) {
-        return Path.of("volumes", text(at(claim, "metadata"), "uid")).toAbsolutePath();
+    static Path volumeDirectory(JsonObject claim) {
+        return Path.of("volumes", stringField(objectAt(claim, "metadata"), "uid")).toAbsolutePath();
     }
 
-    private static void provideVolumes() throws IOException, InterruptedException {
-        for (JsonObject claim : list(ApiServer.get("persistentvolumeclaims"), "items")) {
-            Path directory = directoryOf(claim);
+    private static void provisionVolumes() throws IOException, InterruptedException {
+        for (JsonObject claim : objectList(ApiServer.get("persistentvolumeclaims"), "items")) {
+            Path directory = volumeDirectory(claim);
             if (Files.notExists(directory)) {
                 Files.createDirectories(directory.resolve("lost+found"));
                 ApiServer.send("POST", "persistentvolumes", """
@@ -50,30 +50,30 @@ public final class Kubelet {
      claimRef: {namespace: '%5$s', name: '%6$s', uid: '%1$s'}}}
     """.formatted(
                                 directory.getFileName(),
-                                at(claim, "spec", "resources", "requests"),
-                                at(claim, "spec").get("accessModes"),
+                                objectAt(claim, "spec", "resources", "requests"),
+                                objectAt(claim, "spec").get("accessModes"),
                                 directory,
-                                text(at(claim, "metadata"), "namespace"),
+                                stringField(objectAt(claim, "metadata"), "namespace"),
                                 name(claim)));
             }
         }
     }
 
-    private void followPods() throws IOException, InterruptedException {
-        Set<String> wanted = new HashSet<>();
-        for (JsonObject pod : list(ApiServer.get("pods"), "items")) {
-            String uid = text(at(pod, "metadata"), "uid");
-            if (at(pod, "spec").has("nodeName") && !pods.containsKey(uid)) {
+    private void reconcilePods() throws IOException, InterruptedException {
+        Set<String> desiredUids = new HashSet<>();
+        for (JsonObject pod : objectList(ApiServer.get("pods"), "items")) {
+            String uid = stringField(objectAt(pod, "metadata"), "uid");
+            if (objectAt(pod, "spec").has("nodeName") && !pods.containsKey(uid)) {
                 Pod started = new Pod(pod, pods.size() + 2);
                 pods.put(uid, started);
                 new Thread(started, name(pod)).start();
             }
-            if (!at(pod, "metadata").has("deletionTimestamp")) {
-                wanted.add(uid);
+            if (!objectAt(pod, "metadata").has("deletionTimestamp")) {
+                desiredUids.add(uid);
             }
         }
         pods.forEach((uid, pod) -> {
-            if (!wanted.contains(uid)) {
+            if (!desiredUids.contains(uid)) {
                 pod.delete();
             }
         });

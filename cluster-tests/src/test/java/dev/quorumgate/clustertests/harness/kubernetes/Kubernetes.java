@@ -27,92 +27,92 @@ import java.util.stream.Stream;
 public final class Kubernetes {
     private final TestRun run;
     private final Path directory;
-    private final int machines;
-    private final List<String> inside;
+    private final int machineCount;
+    private final List<String> commandPrefix;
 
-    private Kubernetes(TestRun run, Path directory, int machines, List<String> inside) {
+    private Kubernetes(TestRun run, Path directory, int machineCount, List<String> commandPrefix) {
         this.run = run;
         this.directory = directory;
-        this.machines = machines;
-        this.inside = inside;
+        this.machineCount = machineCount;
+        this.commandPrefix = commandPrefix;
     }
 
     /** Starts the cluster, or skips the test if a prerequisite is missing. */
-    public static Kubernetes start(TestRun run, int machines) throws IOException, InterruptedException {
+    public static Kubernetes start(TestRun run, int machineCount) throws IOException, InterruptedException {
         assumeTrue(
-                Shell.has("nft")
-                        && Shell.has("haproxy")
+                Shell.isOnPath("nft")
+                        && Shell.isOnPath("haproxy")
                         && Shell.run(List.of("unshare", "--net", "true")).succeeded(),
                 "skipped: Kubernetes needs root, nftables and HAProxy");
         Path directory = run.directory("kubernetes");
         Files.createDirectory(directory.resolve("registry"));
-        Path programs = ClientTools.library("kubernetes");
+        Path programs = ClientTools.fetchLibrary("kubernetes");
         List<String> environment = List.of(
                 "env",
                 "-i",
                 "--chdir=" + Build.root(),
                 "PATH=" + Build.root().resolve("cluster-tests/src/test/kubernetes") + ":" + programs + ":"
-                        + ClientTools.library("helm") + ":/usr/sbin:/usr/bin",
+                        + ClientTools.fetchLibrary("helm") + ":/usr/sbin:/usr/bin",
                 "HOME=" + directory,
                 "LAB=" + directory,
                 "KUBECONFIG=" + directory.resolve("kubeconfig"),
                 "KUBERNETES=" + programs,
-                "ETCD=" + ClientTools.peer("etcd"),
+                "ETCD=" + ClientTools.fetchProgram("etcd"),
                 "JAVA_HOME=" + System.getProperty("java.home"));
         List<String> command = new ArrayList<>(environment);
         command.addAll(List.of(
-                "unshare", "--net", "--mount-proc", "--pid", "--kill-child", "cluster", Integer.toString(machines)));
-        command.addAll(JavaCommand.of(run.temporary("kubelet"), List.of(), System.getProperty("java.class.path")));
+                "unshare", "--net", "--mount-proc", "--pid", "--kill-child", "cluster", Integer.toString(machineCount)));
+        command.addAll(JavaCommand.of(run.tempDirectory("kubelet"), List.of(), System.getProperty("java.class.path")));
         command.add(Kubelet.class.getName());
-        NodeProcess process = run.process("kubernetes", command);
+        NodeProcess process = run.newProcess("kubernetes", command);
         process.start();
         await().atMost(Duration.ofMinutes(3))
                 .failFast(() -> !process.isRunning())
-                .until(() -> process.log().says(Kubelet.READY));
-        long first = ProcessHandle.of(process.pid())
+                .until(() -> process.log().contains(Kubelet.READY));
+        long initPid = ProcessHandle.of(process.pid())
                 .orElseThrow()
                 .children()
                 .findFirst()
                 .orElseThrow()
                 .pid();
-        List<String> inside = new ArrayList<>(List.of("nsenter", "--target=" + first, "--net", "--mount", "--pid"));
-        inside.addAll(environment);
-        return new Kubernetes(run, directory, machines, inside);
+        List<String> commandPrefix = new ArrayList<>(List.of("nsenter", "--target=" + initPid, "--net", "--mount", "--pid"));
+        commandPrefix.addAll(environment);
+        return new Kubernetes(run, directory, machineCount, commandPrefix);
     }
 
-    int machines() {
-        return machines;
+    int machineCount() {
+        return machineCount;
     }
 
     /** Runs a bash command in the checkout as a cluster operator, without checking the exit code. */
-    public Shell.Result attempt(String line) throws IOException, InterruptedException {
-        return Shell.run(Stream.concat(inside.stream(), Stream.of("bash", "-e", "-o", "pipefail", "-c", line))
+    public Shell.Result runUnchecked(String line) throws IOException, InterruptedException {
+        return Shell.run(Stream.concat(commandPrefix.stream(), Stream.of("bash", "-e", "-o", "pipefail", "-c", line))
                 .toList());
     }
 
     /** Runs a bash command that must succeed, and returns its output. */
     public String run(String line) throws IOException, InterruptedException {
-        long begun = System.nanoTime();
-        Shell.Result result = attempt(line);
-        run.note(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun) + " s: " + line.strip());
+        long startNanos = System.nanoTime();
+        Shell.Result result = runUnchecked(line);
+        run.logNote(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s: " + line.strip());
         assertThat(result.exitCode()).as("%s%n%s", line, result.output()).isZero();
         return result.output().strip();
     }
 
     /** Returns the commands of a section of {@code docs/kubernetes.md}. */
-    public static List<String> commands(String section) {
+    public static List<String> guideCommands(String section) {
         return Guide.read(Build.root().resolve("docs/kubernetes.md")).commands(section);
     }
 
     /** Runs all commands in a section of {@code docs/kubernetes.md}, and logs their output, which the guide quotes. */
-    public void follow(String section) throws IOException, InterruptedException {
-        for (String line : commands(section)) {
-            run.note(run(line));
+    public void runGuideSection(String section) throws IOException, InterruptedException {
+        for (String line : guideCommands(section)) {
+            run.logNote(run(line));
         }
     }
 
     /** Changes values of the Helm release, and returns Helm's output. */
-    public String upgrade(String options) throws IOException, InterruptedException {
+    public String helmUpgrade(String options) throws IOException, InterruptedException {
         return run("helm upgrade quorumgate docker/helm/quorumgate --reuse-values " + options);
     }
 
@@ -122,7 +122,7 @@ public final class Kubernetes {
     }
 
     /** Returns the output of all pods with this name, including their hooks. */
-    public String log(String pod) throws IOException {
+    public String readPodLog(String pod) throws IOException {
         return Files.readString(directory.resolve("pods").resolve(pod).resolve("log"));
     }
 }

@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.harness.kubernetes;
 
-import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.text;
-import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.texts;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.at;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.list;
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
+import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringListField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
@@ -36,8 +36,8 @@ final class Pod implements Runnable {
     Pod(JsonObject pod, int number) {
         this.pod = pod;
         this.settings = new ContainerSettings(
-                pod, number, list(at(pod, "spec"), "containers").get(0));
-        this.address = "10.244." + settings.machine() + "." + number;
+                pod, number, objectList(objectAt(pod, "spec"), "containers").get(0));
+        this.address = "10.244." + settings.machineNumber() + "." + number;
     }
 
     void delete() {
@@ -48,30 +48,30 @@ final class Pod implements Runnable {
     public void run() {
         try {
             settings.write();
-            runtime("connect", List.of()).waitFor();
-            if (!initialize()) {
-                report("Pending", "{waiting: {reason: PodInitializing}}", false);
+            startRuntimeCommand("connect", List.of()).waitFor();
+            if (!runInitContainers()) {
+                reportStatus("Pending", "{waiting: {reason: PodInitializing}}", false);
                 deleted.await();
-            } else if (settings.isHaProxy() || Files.exists(settings.image())) {
+            } else if (settings.isHaProxy() || Files.exists(settings.imagePath())) {
                 do {
                     runContainer();
                 } while (!deleted.await(RESTART_SECONDS, TimeUnit.SECONDS));
             } else {
-                report("Pending", "{waiting: {reason: ImagePullBackOff}}", false);
+                reportStatus("Pending", "{waiting: {reason: ImagePullBackOff}}", false);
                 deleted.await();
             }
-            runtime("disconnect", List.of()).waitFor();
-            ApiServer.send("DELETE", path(), "{gracePeriodSeconds: 0, preconditions: {uid: '%s'}}".formatted(uid()));
+            startRuntimeCommand("disconnect", List.of()).waitFor();
+            ApiServer.send("DELETE", apiPath(), "{gracePeriodSeconds: 0, preconditions: {uid: '%s'}}".formatted(uid()));
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     /** Runs each init container once, using the host's programs. Returns true if all succeeded. */
-    private boolean initialize() throws IOException, InterruptedException {
-        for (JsonObject container : list(at(pod, "spec"), "initContainers")) {
+    private boolean runInitContainers() throws IOException, InterruptedException {
+        for (JsonObject container : objectList(objectAt(pod, "spec"), "initContainers")) {
             new ContainerSettings(pod, settings.number(), container).write();
-            if (runtime("run", List.of()).waitFor() != 0) {
+            if (startRuntimeCommand("run", List.of()).waitFor() != 0) {
                 return false;
             }
         }
@@ -80,9 +80,9 @@ final class Pod implements Runnable {
 
     private void runContainer() throws IOException, InterruptedException {
         settings.write();
-        Process process = runtime("run", List.of());
-        report("Running", "{running: {}}", false);
-        JsonObject probe = at(settings.container(), "readinessProbe");
+        Process process = startRuntimeCommand("run", List.of());
+        reportStatus("Running", "{running: {}}", false);
+        JsonObject probe = objectAt(settings.container(), "readinessProbe");
         int threshold = probe.get("failureThreshold").getAsInt();
         int failures = threshold;
         boolean isStopping = false;
@@ -92,23 +92,23 @@ final class Pod implements Runnable {
                 new Thread(() -> stop(process)).start();
             }
             boolean wasReady = failures < threshold;
-            failures = passes(probe) ? 0 : failures + 1;
+            failures = passesProbe(probe) ? 0 : failures + 1;
             if (wasReady != (failures < threshold)) {
-                report("Running", "{running: {}}", !wasReady);
+                reportStatus("Running", "{running: {}}", !wasReady);
             }
             settings.renewSecrets();
         }
-        report("Running", "{terminated: {exitCode: " + process.exitValue() + "}}", false);
+        reportStatus("Running", "{terminated: {exitCode: " + process.exitValue() + "}}", false);
     }
 
     private void stop(Process process) {
-        long grace = at(pod, "spec").get("terminationGracePeriodSeconds").getAsLong();
+        long grace = objectAt(pod, "spec").get("terminationGracePeriodSeconds").getAsLong();
         try {
-            runtime("exec", texts(at(settings.container(), "lifecycle", "preStop", "exec"), "command"))
+            startRuntimeCommand("exec", stringListField(objectAt(settings.container(), "lifecycle", "preStop", "exec"), "command"))
                     .waitFor(grace, TimeUnit.SECONDS);
             for (String signal : List.of(settings.isHaProxy() ? "USR1" : "TERM", "KILL")) {
                 if (process.isAlive()) {
-                    runtime("stop", List.of(signal)).waitFor();
+                    startRuntimeCommand("stop", List.of(signal)).waitFor();
                     process.waitFor(grace, TimeUnit.SECONDS);
                 }
             }
@@ -117,9 +117,9 @@ final class Pod implements Runnable {
         }
     }
 
-    private boolean passes(JsonObject probe) {
-        JsonObject check = at(probe, probe.has("httpGet") ? "httpGet" : "tcpSocket");
-        int port = list(settings.container(), "ports").stream()
+    private boolean passesProbe(JsonObject probe) {
+        JsonObject check = objectAt(probe, probe.has("httpGet") ? "httpGet" : "tcpSocket");
+        int port = objectList(settings.container(), "ports").stream()
                 .filter(each -> each.get("name").equals(check.get("port")))
                 .findFirst()
                 .orElseThrow()
@@ -133,7 +133,7 @@ final class Pod implements Runnable {
                 return true;
             }
             socket.getOutputStream()
-                    .write(("GET " + text(check, "path") + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                    .write(("GET " + stringField(check, "path") + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
                     .startsWith("HTTP/1.1 2");
         } catch (IOException e) {
@@ -141,10 +141,10 @@ final class Pod implements Runnable {
         }
     }
 
-    private void report(String phase, String state, boolean isReady) throws IOException, InterruptedException {
+    private void reportStatus(String phase, String state, boolean isReady) throws IOException, InterruptedException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         System.out.println(now + " " + name(pod) + " " + address + " " + state + (isReady ? " ready" : ""));
-        ApiServer.send("PATCH", path() + "/status", """
+        ApiServer.send("PATCH", apiPath() + "/status", """
     {metadata: {uid: '%s'}, status: {phase: %s, podIP: '%s', podIPs: [{ip: '%s'}, {ip: 'fd00:244:%s::%d'}],
      conditions: [{type: Ready, status: '%s', lastTransitionTime: '%s'}],
      containerStatuses: [{name: '%s', ready: %b, state: %s}]}}
@@ -153,18 +153,18 @@ final class Pod implements Runnable {
                         phase,
                         address,
                         address,
-                        settings.machine(),
+                        settings.machineNumber(),
                         settings.number(),
                         isReady ? "True" : "False",
                         now,
-                        text(settings.container(), "name"),
+                        stringField(settings.container(), "name"),
                         isReady,
                         state));
     }
 
-    private Process runtime(String verb, List<String> arguments) throws IOException {
+    private Process startRuntimeCommand(String subcommand, List<String> arguments) throws IOException {
         List<String> command =
-                new ArrayList<>(List.of("container", verb, settings.directory().toString()));
+                new ArrayList<>(List.of("container", subcommand, settings.directory().toString()));
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -173,11 +173,11 @@ final class Pod implements Runnable {
                 .start();
     }
 
-    private String path() {
+    private String apiPath() {
         return "namespaces/" + settings.namespace() + "/pods/" + name(pod);
     }
 
     private String uid() {
-        return text(at(pod, "metadata"), "uid");
+        return stringField(objectAt(pod, "metadata"), "uid");
     }
 }

@@ -24,44 +24,44 @@ public final class FaultyDisks {
     }
 
     /** Returns the command prefix that preloads the library into a node. */
-    public List<String> prefix(String node) {
-        return List.of("env", "LD_PRELOAD=" + library, "FAULTY_DISK=" + link(node));
+    public List<String> commandPrefix(String node) {
+        return List.of("env", "LD_PRELOAD=" + library, "FAULTY_DISK=" + controlSymlink(node));
     }
 
     /** Enables disk fault injection for the first three nodes of a cluster. */
-    public TestCluster.Builder under(TestCluster.Builder cluster) {
-        List.of("n1", "n2", "n3").forEach(name -> cluster.prefixOf(name, prefix(name)));
+    public TestCluster.Builder installIn(TestCluster.Builder cluster) {
+        List.of("n1", "n2", "n3").forEach(name -> cluster.commandPrefix(name, commandPrefix(name)));
         return cluster;
     }
 
     /** Blocks every fsync of the node until {@link #heal} is called. */
     public void hang(ClusterNode node) throws IOException {
-        set(node, Long.MAX_VALUE);
+        setFault(node, Long.MAX_VALUE);
     }
 
-    public void slowDown(ClusterNode node, Duration eachSync) throws IOException {
-        set(node, eachSync.toMillis());
+    public void slowDown(ClusterNode node, Duration syncLatency) throws IOException {
+        setFault(node, syncLatency.toMillis());
     }
 
     /** Makes every fsync of the node fail with an I/O error. */
     public void fail(ClusterNode node) throws IOException {
-        set(node, -1);
+        setFault(node, -1);
     }
 
     /** Makes every fsync of the node report success without writing anything. */
     public void ignoreSyncs(ClusterNode node) throws IOException {
-        set(node, -2);
+        setFault(node, -2);
     }
 
     public void heal(ClusterNode node) throws IOException {
-        Files.delete(link(node.name()));
+        Files.delete(controlSymlink(node.name()));
     }
 
-    private void set(ClusterNode node, long millis) throws IOException {
-        Files.createSymbolicLink(link(node.name()), Path.of(Long.toString(millis)));
+    private void setFault(ClusterNode node, long millis) throws IOException {
+        Files.createSymbolicLink(controlSymlink(node.name()), Path.of(Long.toString(millis)));
     }
 
-    private Path link(String node) {
+    private Path controlSymlink(String node) {
         return library.resolveSibling(node);
     }
 }

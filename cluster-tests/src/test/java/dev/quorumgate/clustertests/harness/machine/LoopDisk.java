@@ -28,23 +28,23 @@ public final class LoopDisk {
     }
 
     /** Mounts a disk until the test ends, or skips the test. The node must not be running yet. */
-    public static LoopDisk under(TestRun run, ClusterNode node) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("mkfs.ext4"), "skipped: the program 'mkfs.ext4' is missing");
+    public static LoopDisk mountFor(TestRun run, ClusterNode node) throws IOException, InterruptedException {
+        assumeTrue(Shell.isOnPath("mkfs.ext4"), "skipped: the program 'mkfs.ext4' is missing");
         LoopDisk disk = new LoopDisk(run.directory("disks").resolve(node.name()), node);
-        Shell.require(List.of("mkfs.ext4", "-q", "-b4096", "-Elazy_itable_init=0", disk.image.toString(), "160M"));
+        Shell.runChecked(List.of("mkfs.ext4", "-q", "-b4096", "-Elazy_itable_init=0", disk.image.toString(), "160M"));
         Shell.Result mounted = Shell.run(disk.mountCommand());
         assumeTrue(
                 mounted.succeeded(),
                 "skipped: loop devices need root: " + mounted.output().strip());
-        run.atEnd(() -> {
-            node.process().end();
+        run.addCleanup(() -> {
+            node.process().killIfRunning();
             disk.unmount();
         });
         return disk;
     }
 
     /** Kills the nodes of these disks at once, and discards everything that they have not synced. */
-    public static void cutPower(List<LoopDisk> disks) throws IOException, InterruptedException {
+    public static void simulatePowerLoss(List<LoopDisk> disks) throws IOException, InterruptedException {
         disks.forEach(disk ->
                 ProcessHandle.of(disk.node.process().pid()).orElseThrow().destroyForcibly());
         for (LoopDisk disk : disks) {
@@ -57,11 +57,11 @@ public final class LoopDisk {
         Path copy = image.resolveSibling(node.name() + ".copy");
         // Background writeback during the copy would give a state that the device never had.
         do {
-            Shell.require(List.of("cp", "--sparse=always", image.toString(), copy.toString()));
+            Shell.runChecked(List.of("cp", "--sparse=always", image.toString(), copy.toString()));
         } while (Files.mismatch(image, copy) >= 0);
         unmount();
         Files.move(copy, image, StandardCopyOption.REPLACE_EXISTING);
-        Shell.require(mountCommand());
+        Shell.runChecked(mountCommand());
     }
 
     private List<String> mountCommand() {
@@ -70,6 +70,6 @@ public final class LoopDisk {
     }
 
     private void unmount() throws IOException, InterruptedException {
-        Shell.require(List.of("umount", node.storage().toString()));
+        Shell.runChecked(List.of("umount", node.storage().toString()));
     }
 }

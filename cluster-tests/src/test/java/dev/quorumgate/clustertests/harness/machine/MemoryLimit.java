@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.harness.machine;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,16 +22,16 @@ public record MemoryLimit(Path group, boolean isVersion1) {
     public static MemoryLimit of(TestRun run, String name, long mebibytes) {
         try {
             boolean isVersion1 = Files.isDirectory(ROOT.resolve("memory"));
-            String own = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+            String parentGroup = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
                     .filter(line -> line.contains(isVersion1 ? ":memory:/" : "0::/"))
                     .map(line -> line.substring(line.indexOf('/') + 1))
                     .findFirst()
                     .orElseThrow(() -> new IOException("this process is in no control group for memory"));
             Path group = ROOT.resolve(isVersion1 ? "memory" : "")
-                    .resolve(own)
+                    .resolve(parentGroup)
                     .resolve("quorumgate-" + ProcessHandle.current().pid() + "-" + name);
             MemoryLimit limit = new MemoryLimit(Files.createDirectory(group), isVersion1);
-            run.atEnd(limit::remove);
+            run.addCleanup(limit::remove);
             Files.writeString(group.resolve(isVersion1 ? "memory.limit_in_bytes" : "memory.max"), mebibytes + "M");
             Files.writeString(group.resolve(isVersion1 ? "memory.swappiness" : "memory.swap.max"), "0");
             return limit;
@@ -41,21 +41,21 @@ public record MemoryLimit(Path group, boolean isVersion1) {
     }
 
     /** Returns the prefix that runs a command under the memory limit. */
-    public List<String> prefix() {
-        return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", processes().toString());
+    public List<String> commandPrefix() {
+        return List.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", procsFile().toString());
     }
 
     /** Returns the number of processes in the cgroup that the OOM killer has killed. */
-    public long kills() throws IOException {
-        return field(isVersion1 ? "memory.oom_control" : "memory.events", "oom_kill");
+    public long oomKillCount() throws IOException {
+        return readStatistic(isVersion1 ? "memory.oom_control" : "memory.events", "oom_kill");
     }
 
     /** Returns the cgroup's anonymous memory, which the kernel cannot reclaim, in MiB. */
     public long anonymousMib() throws IOException {
-        return field("memory.stat", isVersion1 ? "rss" : "anon") >> 20;
+        return readStatistic("memory.stat", isVersion1 ? "rss" : "anon") >> 20;
     }
 
-    private long field(String file, String name) throws IOException {
+    private long readStatistic(String file, String name) throws IOException {
         return Files.readAllLines(group.resolve(file)).stream()
                 .filter(line -> line.startsWith(name + " "))
                 .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
@@ -63,15 +63,15 @@ public record MemoryLimit(Path group, boolean isVersion1) {
                 .orElseThrow();
     }
 
-    private Path processes() {
+    private Path procsFile() {
         return group.resolve("cgroup.procs");
     }
 
     private void remove() throws IOException {
-        for (String pid : Files.readAllLines(processes())) {
+        for (String pid : Files.readAllLines(procsFile())) {
             ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
         }
-        Waiting.until(group + " is empty", () -> Files.readAllLines(processes()).isEmpty());
+        Await.until(group + " is empty", () -> Files.readAllLines(procsFile()).isEmpty());
         Files.delete(group);
     }
 }

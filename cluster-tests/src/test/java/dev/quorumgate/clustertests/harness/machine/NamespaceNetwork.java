@@ -29,23 +29,23 @@ import java.util.stream.Collectors;
  * <p>A link is cut with a permanent neighbour entry that maps the peer's address to an unused MAC address.
  */
 public final class NamespaceNetwork implements Network {
-    private static final String NOBODYS_MAC = "02:00:00:00:00:ee";
+    private static final String UNUSED_MAC = "02:00:00:00:00:ee";
     /** 198.18.0.0/15 is reserved for tests (RFC 2544). */
     private static final String SUBNET_PREFIX = "198.18.";
 
     private static final String SECOND_SUBNET_PREFIX = "198.19.";
     private static final int SUBNETS = 250;
-    private static final int MOVED_BY = 100;
+    private static final int NEW_ADDRESS_OFFSET = 100;
     private static final String LINK = "eth0";
     private static final Path SETTINGS = Path.of("/etc/netns");
-    private static final Pattern OWN_NAME = Pattern.compile("qg(\\d+)-.*");
+    private static final Pattern TEST_NAMESPACE = Pattern.compile("qg(\\d+)-.*");
     private static final AtomicInteger count = new AtomicInteger();
 
     private final String id = ProcessHandle.current().pid() + "-" + count.incrementAndGet();
     private final String bridge = "qb" + id;
     private final String subnet;
     private final Map<String, NodeAddress> addresses = new LinkedHashMap<>();
-    private final Map<String, String> secondAddresses = new LinkedHashMap<>();
+    private final Map<String, String> secondaryAddresses = new LinkedHashMap<>();
 
     private NamespaceNetwork(String subnet) {
         this.subnet = subnet;
@@ -53,7 +53,7 @@ public final class NamespaceNetwork implements Network {
 
     /** Creates the network, or skips the test if network namespaces are unavailable. */
     public static synchronized NamespaceNetwork create(TestRun run) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
+        assumeTrue(Shell.isOnPath("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
         deleteLeftovers();
         String probe = "qg" + ProcessHandle.current().pid() + "-probe";
         Shell.Result allowed = Shell.run(List.of("ip", "netns", "add", probe));
@@ -61,29 +61,29 @@ public final class NamespaceNetwork implements Network {
                 allowed.succeeded(),
                 "skipped: no network namespaces can be made here, that needs root: "
                         + allowed.output().strip());
-        ip("netns", "del", probe);
-        NamespaceNetwork network = new NamespaceNetwork(freeSubnet());
-        run.atEnd(network::delete);
-        ip("link", "add", network.bridge, "type", "bridge");
-        ip("addr", "add", network.subnet + "1/24", "dev", network.bridge);
-        ip("link", "set", network.bridge, "up");
+        runIp("netns", "del", probe);
+        NamespaceNetwork network = new NamespaceNetwork(findFreeSubnet());
+        run.addCleanup(network::delete);
+        runIp("link", "add", network.bridge, "type", "bridge");
+        runIp("addr", "add", network.subnet + "1/24", "dev", network.bridge);
+        runIp("link", "set", network.bridge, "up");
         return network;
     }
 
     @Override
-    public NodeAddress join(String node) throws IOException, InterruptedException {
+    public NodeAddress addNode(String node) throws IOException, InterruptedException {
         int number = addresses.size() + 1;
         String namespace = namespace(node);
-        String outside = "qv" + id + "-" + number;
+        String hostInterface = "qv" + id + "-" + number;
         NodeAddress address = new NodeAddress(subnet + (10 + number), 9091, 9191, 9192);
         addresses.put(node, address);
-        ip("netns", "add", namespace);
-        ip("link", "add", outside, "type", "veth", "peer", "name", LINK, "netns", namespace);
-        ip("link", "set", outside, "master", bridge);
-        ip("link", "set", outside, "up");
-        ip("-n", namespace, "addr", "add", address.host() + "/24", "dev", LINK);
-        ip("-n", namespace, "link", "set", LINK, "up");
-        ip("-n", namespace, "link", "set", "lo", "up");
+        runIp("netns", "add", namespace);
+        runIp("link", "add", hostInterface, "type", "veth", "peer", "name", LINK, "netns", namespace);
+        runIp("link", "set", hostInterface, "master", bridge);
+        runIp("link", "set", hostInterface, "up");
+        runIp("-n", namespace, "addr", "add", address.host() + "/24", "dev", LINK);
+        runIp("-n", namespace, "link", "set", LINK, "up");
+        runIp("-n", namespace, "link", "set", "lo", "up");
         return address;
     }
 
@@ -120,43 +120,43 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Assigns a new IP address to a node. Packets to the old address are lost. */
-    public NodeAddress move(String node) throws IOException, InterruptedException {
+    public NodeAddress changeAddress(String node) throws IOException, InterruptedException {
         NodeAddress old = address(node);
         int number = Integer.parseInt(old.host().substring(subnet.length()));
         NodeAddress moved =
-                new NodeAddress(subnet + (number + MOVED_BY), old.httpPort(), old.raftPort(), old.adminPort());
-        ip("-n", namespace(node), "addr", "del", old.host() + "/24", "dev", LINK);
-        ip("-n", namespace(node), "addr", "add", moved.host() + "/24", "dev", LINK);
+                new NodeAddress(subnet + (number + NEW_ADDRESS_OFFSET), old.httpPort(), old.raftPort(), old.adminPort());
+        runIp("-n", namespace(node), "addr", "del", old.host() + "/24", "dev", LINK);
+        runIp("-n", namespace(node), "addr", "add", moved.host() + "/24", "dev", LINK);
         addresses.put(node, moved);
         return moved;
     }
 
     /** Assigns a node an address in a secondary subnet, which only the nodes use. */
-    void addSecondAddress(String node) throws IOException, InterruptedException {
-        setSecondAddress(node, address(node).host().replace(SUBNET_PREFIX, SECOND_SUBNET_PREFIX));
+    void addSecondaryAddress(String node) throws IOException, InterruptedException {
+        setSecondaryAddress(node, address(node).host().replace(SUBNET_PREFIX, SECOND_SUBNET_PREFIX));
     }
 
     /** Returns the secondary IP addresses by node name. */
-    Map<String, String> secondAddresses() {
-        return Map.copyOf(secondAddresses);
+    Map<String, String> secondaryAddresses() {
+        return Map.copyOf(secondaryAddresses);
     }
 
-    void exchangeSecondAddresses(String one, String other) throws IOException, InterruptedException {
-        String ofOne = Objects.requireNonNull(secondAddresses.get(one));
-        setSecondAddress(one, Objects.requireNonNull(secondAddresses.get(other)));
-        setSecondAddress(other, ofOne);
+    void swapSecondaryAddresses(String first, String other) throws IOException, InterruptedException {
+        String firstAddress = Objects.requireNonNull(secondaryAddresses.get(first));
+        setSecondaryAddress(first, Objects.requireNonNull(secondaryAddresses.get(other)));
+        setSecondaryAddress(other, firstAddress);
         // Real machines announce a new address to their neighbours.
         for (String node : addresses.keySet()) {
-            ip("-n", namespace(node), "neigh", "flush", "dev", LINK);
+            runIp("-n", namespace(node), "neigh", "flush", "dev", LINK);
         }
     }
 
-    private void setSecondAddress(String node, String host) throws IOException, InterruptedException {
-        String old = secondAddresses.put(node, host);
+    private void setSecondaryAddress(String node, String host) throws IOException, InterruptedException {
+        String old = secondaryAddresses.put(node, host);
         if (old != null) {
-            ip("-n", namespace(node), "addr", "del", old + "/24", "dev", LINK);
+            runIp("-n", namespace(node), "addr", "del", old + "/24", "dev", LINK);
         }
-        ip("-n", namespace(node), "addr", "add", host + "/24", "dev", LINK);
+        runIp("-n", namespace(node), "addr", "add", host + "/24", "dev", LINK);
     }
 
     /**
@@ -164,9 +164,9 @@ public final class NamespaceNetwork implements Network {
      *
      * @param match an nftables expression that selects the packets
      */
-    public void drop(ClusterNode node, String match) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("nft"), "skipped: the program 'nft' (Debian: nftables) is missing");
-        inside(node, "nft", """
+    public void dropPackets(ClusterNode node, String match) throws IOException, InterruptedException {
+        assumeTrue(Shell.isOnPath("nft"), "skipped: the program 'nft' (Debian: nftables) is missing");
+        runInNamespace(node, "nft", """
                 add table ip faults
                 add chain ip faults arriving { type filter hook input priority 0; }
                 add rule ip faults arriving iifname %s ip saddr != %s1 %s drop
@@ -174,7 +174,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     public void stopDropping(ClusterNode node) throws IOException, InterruptedException {
-        inside(node, "nft", "delete table ip faults");
+        runInNamespace(node, "nft", "delete table ip faults");
     }
 
     /** Partitions a node from all other nodes, in both directions. */
@@ -185,65 +185,65 @@ public final class NamespaceNetwork implements Network {
     public void isolate(String node) throws IOException, InterruptedException {
         for (String other : addresses.keySet()) {
             if (!other.equals(node)) {
-                cut(node, other);
-                cut(other, node);
+                cutLink(node, other);
+                cutLink(other, node);
             }
         }
     }
 
     /** Drops all packets between two nodes, in both directions. */
-    public void cutBetween(ClusterNode one, ClusterNode other) throws IOException, InterruptedException {
-        cutOneWay(one, other);
-        cutOneWay(other, one);
+    public void cutBetween(ClusterNode first, ClusterNode other) throws IOException, InterruptedException {
+        cutOneWay(first, other);
+        cutOneWay(other, first);
     }
 
     /** Drops all packets that {@code from} sends to {@code to}. */
     public void cutOneWay(ClusterNode from, ClusterNode to) throws IOException, InterruptedException {
-        cut(from.name(), to.name());
+        cutLink(from.name(), to.name());
     }
 
-    /** Limits the node's outbound bandwidth until {@link #speedUp} is called. */
-    public void slowDown(ClusterNode node, int megabitsPerSecond) throws IOException, InterruptedException {
+    /** Limits the node's outbound bandwidth until {@link #removeBandwidthLimit} is called. */
+    public void limitBandwidth(ClusterNode node, int megabitsPerSecond) throws IOException, InterruptedException {
         String rate = megabitsPerSecond + "mbit";
-        inside(
+        runInNamespace(
                 node, "tc", "qdisc", "add", "dev", LINK, "root", "tbf", "rate", rate, "burst", "16kb", "latency",
                 "300ms");
     }
 
-    public void speedUp(ClusterNode node) throws IOException, InterruptedException {
-        inside(node, "tc", "qdisc", "del", "dev", LINK, "root");
+    public void removeBandwidthLimit(ClusterNode node) throws IOException, InterruptedException {
+        runInNamespace(node, "tc", "qdisc", "del", "dev", LINK, "root");
     }
 
-    private void inside(ClusterNode node, String... command) throws IOException, InterruptedException {
-        List<String> whole = new ArrayList<>(commandPrefix(node.name()));
-        whole.addAll(List.of(command));
-        Shell.require(whole);
+    private void runInNamespace(ClusterNode node, String... command) throws IOException, InterruptedException {
+        List<String> fullCommand = new ArrayList<>(commandPrefix(node.name()));
+        fullCommand.addAll(List.of(command));
+        Shell.runChecked(fullCommand);
     }
 
     /** Heals all network partitions. */
     public void heal() throws IOException, InterruptedException {
         for (String node : addresses.keySet()) {
-            ip("-n", namespace(node), "neigh", "flush", "dev", LINK, "nud", "permanent");
+            runIp("-n", namespace(node), "neigh", "flush", "dev", LINK, "nud", "permanent");
         }
     }
 
     private void delete() throws IOException, InterruptedException {
         for (String node : addresses.keySet()) {
-            ip("netns", "del", namespace(node)); // also deletes its veth interface
+            runIp("netns", "del", namespace(node)); // also deletes its veth interface
             Directories.delete(SETTINGS.resolve(namespace(node)));
         }
-        ip("link", "del", bridge);
+        runIp("link", "del", bridge);
     }
 
-    public void cut(String from, String to) throws IOException, InterruptedException {
-        ip(
+    public void cutLink(String from, String to) throws IOException, InterruptedException {
+        runIp(
                 "-n",
                 namespace(from),
                 "neigh",
                 "replace",
-                secondAddresses.getOrDefault(to, address(to).host()),
+                secondaryAddresses.getOrDefault(to, address(to).host()),
                 "lladdr",
-                NOBODYS_MAC,
+                UNUSED_MAC,
                 "dev",
                 LINK,
                 "nud",
@@ -255,8 +255,8 @@ public final class NamespaceNetwork implements Network {
         return "qg" + id + "-" + node;
     }
 
-    private static String freeSubnet() throws IOException, InterruptedException {
-        String used = Shell.require(List.of("ip", "-o", "-4", "addr"));
+    private static String findFreeSubnet() throws IOException, InterruptedException {
+        String used = Shell.runChecked(List.of("ip", "-o", "-4", "addr"));
         // Concurrent test runs start at different subnets.
         int first = (int) (ProcessHandle.current().pid() % SUBNETS);
         for (int i = 0; i < SUBNETS; i++) {
@@ -273,19 +273,19 @@ public final class NamespaceNetwork implements Network {
         for (String line :
                 Shell.run(List.of("ip", "netns", "list")).output().lines().toList()) {
             String name = line.split(" ", 2)[0];
-            Matcher own = OWN_NAME.matcher(name);
-            if (own.matches() && !isAlive(own.group(1))) {
+            Matcher matcher = TEST_NAMESPACE.matcher(name);
+            if (matcher.matches() && !isAlive(matcher.group(1))) {
                 Shell.run(List.of("ip", "netns", "del", name));
                 Directories.delete(SETTINGS.resolve(name));
             }
         }
         Path links = Path.of("/sys/class/net");
         List<Path> bridges = new ArrayList<>();
-        try (var all = Files.newDirectoryStream(links, "qb*-*")) {
-            all.forEach(bridges::add);
+        try (var entries = Files.newDirectoryStream(links, "qb*-*")) {
+            entries.forEach(bridges::add);
         }
-        for (Path each : bridges) {
-            String name = each.getFileName().toString();
+        for (Path bridgePath : bridges) {
+            String name = bridgePath.getFileName().toString();
             if (!isAlive(name.substring(2, name.indexOf('-')))) {
                 Shell.run(List.of("ip", "link", "del", name));
             }
@@ -296,9 +296,9 @@ public final class NamespaceNetwork implements Network {
         return Files.exists(Path.of("/proc", pid));
     }
 
-    private static void ip(String... arguments) throws IOException, InterruptedException {
+    private static void runIp(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("ip"));
         command.addAll(List.of(arguments));
-        Shell.require(command);
+        Shell.runChecked(command);
     }
 }

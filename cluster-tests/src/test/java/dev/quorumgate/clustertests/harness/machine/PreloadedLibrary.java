@@ -17,10 +17,10 @@ public final class PreloadedLibrary {
     private PreloadedLibrary() {}
 
     public static Path compile(TestRun run, String name) throws IOException, InterruptedException {
-        assumeTrue(Shell.has("cc"), "skipped: the program 'cc' (Debian: build-essential) is missing");
+        assumeTrue(Shell.isOnPath("cc"), "skipped: the program 'cc' (Debian: build-essential) is missing");
         Path library = run.directory(name).resolve(name + ".so");
         Path source = Build.root().resolve("cluster-tests/src/test/c/" + name + ".c");
-        Shell.require(List.of("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString()));
+        Shell.runChecked(List.of("cc", "-shared", "-fPIC", "-o", library.toString(), source.toString()));
         return library;
     }
 }

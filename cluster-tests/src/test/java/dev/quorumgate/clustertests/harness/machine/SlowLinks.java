@@ -33,50 +33,50 @@ public final class SlowLinks implements Network, Closeable {
     /** The limit on chunks in flight. A faster sender blocks, as on a full TCP window. */
     private static final int CHUNKS_MAX = 16;
 
-    private final Duration eachWay;
+    private final Duration oneWayDelay;
     private volatile long bytesPerSecond = Long.MAX_VALUE;
     private final Map<String, List<String>> flags = new ConcurrentHashMap<>();
-    private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
+    private final Set<Closeable> openSockets = ConcurrentHashMap.newKeySet();
 
-    private SlowLinks(Duration eachWay) {
-        this.eachWay = eachWay;
+    private SlowLinks(Duration oneWayDelay) {
+        this.oneWayDelay = oneWayDelay;
     }
 
     /** Creates a network with the given latency in each direction. */
-    public static SlowLinks create(TestRun run, Duration eachWay) {
-        SlowLinks links = new SlowLinks(eachWay);
-        run.atEnd(links::close);
+    public static SlowLinks create(TestRun run, Duration oneWayDelay) {
+        SlowLinks links = new SlowLinks(oneWayDelay);
+        run.addCleanup(links::close);
         return links;
     }
 
     /** Limits each connection to the given number of bytes per second, in each direction. */
-    public void limitTo(long bytes) {
+    public void limitBandwidth(long bytes) {
         bytesPerSecond = bytes;
     }
 
     @Override
-    public NodeAddress join(String node) throws IOException {
-        NodeAddress own = NodeAddress.onLoopback();
-        flags.put(node, List.of("--cluster.listen-address=" + own.raft(), "--admin.listen-address=" + own.admin()));
-        return new NodeAddress(own.host(), own.httpPort(), relayTo(own.raftPort()), relayTo(own.adminPort()));
+    public NodeAddress addNode(String node) throws IOException {
+        NodeAddress listenAddress = NodeAddress.onLoopback();
+        flags.put(node, List.of("--cluster.listen-address=" + listenAddress.raft(), "--admin.listen-address=" + listenAddress.admin()));
+        return new NodeAddress(listenAddress.host(), listenAddress.httpPort(), startRelay(listenAddress.raftPort()), startRelay(listenAddress.adminPort()));
     }
 
     @Override
-    public List<String> flags(String node) {
+    public List<String> listenFlags(String node) {
         return flags.getOrDefault(node, List.of());
     }
 
     @Override
     public void close() throws IOException {
-        for (Closeable each : open) {
-            each.close();
+        for (Closeable socket : openSockets) {
+            socket.close();
         }
     }
 
-    private int relayTo(int port) throws IOException {
-        ServerSocket relay = new ServerSocket(FreePorts.take(), 0, InetAddress.getLoopbackAddress());
-        open.add(relay);
-        start("relay-" + port, () -> {
+    private int startRelay(int port) throws IOException {
+        ServerSocket relay = new ServerSocket(FreePorts.allocate(), 0, InetAddress.getLoopbackAddress());
+        openSockets.add(relay);
+        startDaemon("relay-" + port, () -> {
             while (true) {
                 connect(relay.accept(), port);
             }
@@ -84,43 +84,43 @@ public final class SlowLinks implements Network, Closeable {
         return relay.getLocalPort();
     }
 
-    private void connect(Socket caller, int port) throws IOException {
-        Socket called;
+    private void connect(Socket client, int port) throws IOException {
+        Socket server;
         try {
-            called = new Socket(InetAddress.getLoopbackAddress(), port);
+            server = new Socket(InetAddress.getLoopbackAddress(), port);
         } catch (IOException e) {
-            caller.close(); // the node is down
+            client.close(); // the node is down
             return;
         }
-        open.addAll(List.of(caller, called));
-        caller.setTcpNoDelay(true);
-        called.setTcpNoDelay(true);
+        openSockets.addAll(List.of(client, server));
+        client.setTcpNoDelay(true);
+        server.setTcpNoDelay(true);
         // The first bytes also wait for the round trip of the TCP handshake.
-        pass(caller, called, eachWay.multipliedBy(3));
-        pass(called, caller, eachWay);
+        forwardWithDelay(client, server, oneWayDelay.multipliedBy(3));
+        forwardWithDelay(server, client, oneWayDelay);
     }
 
     private record Chunk(long dueNanos, ByteBuffer bytes) {}
 
-    private void pass(Socket from, Socket to, Duration firstDelay) {
-        BlockingQueue<Chunk> underWay = new LinkedBlockingQueue<>(CHUNKS_MAX);
-        start("relay-in", () -> {
+    private void forwardWithDelay(Socket from, Socket to, Duration firstDelay) {
+        BlockingQueue<Chunk> inFlight = new LinkedBlockingQueue<>(CHUNKS_MAX);
+        startDaemon("relay-in", () -> {
             long notBefore = System.nanoTime() + firstDelay.toNanos();
             byte[] buffer = new byte[CHUNK_BYTES];
             InputStream in = from.getInputStream();
             int length;
             do {
                 length = in.read(buffer);
-                long due = Math.max(notBefore, System.nanoTime() + eachWay.toNanos());
+                long due = Math.max(notBefore, System.nanoTime() + oneWayDelay.toNanos());
                 notBefore = due + TimeUnit.SECONDS.toNanos(Math.max(0, length)) / bytesPerSecond;
-                underWay.put(new Chunk(due, ByteBuffer.wrap(Arrays.copyOf(buffer, Math.max(0, length)))));
+                inFlight.put(new Chunk(due, ByteBuffer.wrap(Arrays.copyOf(buffer, Math.max(0, length)))));
             } while (length > 0);
         });
-        start("relay-out", () -> {
+        startDaemon("relay-out", () -> {
             try (from;
                     to) {
                 WritableByteChannel out = Channels.newChannel(to.getOutputStream());
-                for (Chunk next = underWay.take(); next.bytes.hasRemaining(); next = underWay.take()) {
+                for (Chunk next = inFlight.take(); next.bytes.hasRemaining(); next = inFlight.take()) {
                     for (long left = next.dueNanos - System.nanoTime();
                             left > 0;
                             left = next.dueNanos - System.nanoTime()) {
@@ -129,20 +129,20 @@ public final class SlowLinks implements Network, Closeable {
                     out.write(next.bytes);
                 }
             } finally {
-                open.removeAll(List.of(from, to));
+                openSockets.removeAll(List.of(from, to));
             }
         });
     }
 
-    private interface Work {
+    private interface IoTask {
         void run() throws IOException, InterruptedException;
     }
 
-    private static void start(String name, Work work) {
+    private static void startDaemon(String name, IoTask task) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        work.run();
+                        task.run();
                     } catch (IOException e) {
                         // the connection was closed, or the test has ended
                     } catch (InterruptedException e) {

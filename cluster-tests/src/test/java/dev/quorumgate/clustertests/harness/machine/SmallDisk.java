@@ -32,41 +32,41 @@ public final class SmallDisk {
      * Mounts a disk at a node's data directory until the test ends, or skips the test if mounting is not permitted. The
      * node must not be running yet.
      */
-    public static SmallDisk under(TestRun run, ClusterNode node, int megabytes)
+    public static SmallDisk mountFor(TestRun run, ClusterNode node, int megabytes)
             throws IOException, InterruptedException {
-        return at(run, node, node.storage(), megabytes);
+        return mountAt(run, node, node.storage(), megabytes);
     }
 
     /** Mounts a disk at any directory that the node uses, until the test ends. */
-    public static SmallDisk at(TestRun run, ClusterNode node, Path place, int megabytes)
+    public static SmallDisk mountAt(TestRun run, ClusterNode node, Path mountPoint, int megabytes)
             throws IOException, InterruptedException {
-        String directory = place.toString();
+        String directory = mountPoint.toString();
         Shell.Result mounted = Shell.run(
                 List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", directory));
         assumeTrue(
                 mounted.succeeded(),
                 "skipped: no file system can be mounted here, that needs root: "
                         + mounted.output().strip());
-        SmallDisk disk = new SmallDisk(place);
-        run.atEnd(() -> {
+        SmallDisk disk = new SmallDisk(mountPoint);
+        run.addCleanup(() -> {
             disk.stopWriting();
-            node.process().end();
-            Shell.require(List.of("umount", directory));
+            node.process().killIfRunning();
+            Shell.runChecked(List.of("umount", directory));
         });
         return disk;
     }
 
     /** Mounts one disk for the data directories of several nodes, as if the nodes shared a machine. */
-    public static SmallDisk sharedBy(TestRun run, List<ClusterNode> nodes, int megabytes)
+    public static SmallDisk mountShared(TestRun run, List<ClusterNode> nodes, int megabytes)
             throws IOException, InterruptedException {
-        SmallDisk disk = at(run, nodes.get(0), run.directory("disk"), megabytes);
+        SmallDisk disk = mountAt(run, nodes.get(0), run.directory("disk"), megabytes);
         for (ClusterNode node : nodes) {
-            String part =
+            String subdirectory =
                     Files.createDirectory(disk.directory.resolve(node.name())).toString();
-            Shell.require(List.of("mount", "--bind", part, node.storage().toString()));
-            run.atEnd(() -> {
-                node.process().end();
-                Shell.require(List.of("umount", node.storage().toString()));
+            Shell.runChecked(List.of("mount", "--bind", subdirectory, node.storage().toString()));
+            run.addCleanup(() -> {
+                node.process().killIfRunning();
+                Shell.runChecked(List.of("umount", node.storage().toString()));
             });
         }
         return disk;
@@ -96,11 +96,11 @@ public final class SmallDisk {
 
     /** Consumes all remaining disk space. */
     public void fill() throws IOException {
-        fillBut(0);
+        fillLeaving(0);
     }
 
     /** Fills the disk until about this many bytes are free; other files may change that. */
-    public void fillBut(long freeBytes) throws IOException {
+    public void fillLeaving(long freeBytes) throws IOException {
         try (OutputStream out = Files.newOutputStream(directory.resolve(FILLER))) {
             while (freeBytes == 0 || freeBytes() > freeBytes + BLOCK.length) {
                 out.write(BLOCK);

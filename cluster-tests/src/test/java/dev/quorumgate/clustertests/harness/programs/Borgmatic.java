@@ -29,19 +29,19 @@ public final class Borgmatic {
 
     /** Skips the test if borgmatic or borg is missing. */
     public static void assumeAvailable() {
-        assumeTrue(Shell.has("borgmatic"), "skipped: the program 'borgmatic' is missing");
-        assumeTrue(Shell.has("borg"), "skipped: the program 'borg' (Debian: borgbackup) is missing");
+        assumeTrue(Shell.isOnPath("borgmatic"), "skipped: the program 'borgmatic' is missing");
+        assumeTrue(Shell.isOnPath("borg"), "skipped: the program 'borg' (Debian: borgbackup) is missing");
     }
 
     /** Creates a borgmatic configuration and an empty repository. */
     public static Borgmatic create(TestRun run, String pingUrl) throws IOException, InterruptedException {
         Borgmatic borgmatic = new Borgmatic(run.directory("borgmatic"));
         Path source = Files.writeString(borgmatic.directory.resolve("letter.txt"), "Dear reader\n");
-        Files.writeString(borgmatic.configuration(), CONFIGURATION.formatted(source, borgmatic.repository(), pingUrl));
-        Shell.Result made = borgmatic.run(
+        Files.writeString(borgmatic.configFile(), CONFIGURATION.formatted(source, borgmatic.repository(), pingUrl));
+        Shell.Result init = borgmatic.run(
                 "borg", "init", "--encryption=none", borgmatic.repository().toString());
-        if (!made.succeeded()) {
-            throw new IOException("borg init failed: " + made.output());
+        if (!init.succeeded()) {
+            throw new IOException("borg init failed: " + init.output());
         }
         return borgmatic;
     }
@@ -52,10 +52,10 @@ public final class Borgmatic {
 
     /** Runs one backup without checking the exit code. */
     public Shell.Result backUp() throws IOException, InterruptedException {
-        return run("borgmatic", "--config", configuration().toString(), "--syslog-verbosity", "-1", "create");
+        return run("borgmatic", "--config", configFile().toString(), "--syslog-verbosity", "-1", "create");
     }
 
-    private Path configuration() {
+    private Path configFile() {
         return directory.resolve("config.yaml");
     }
 

@@ -3,7 +3,7 @@ package dev.quorumgate.clustertests.harness.programs;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class Browser {
         return open(run, Map.of());
     }
 
-    public static Browser withoutScript(TestRun run) {
+    public static Browser openWithoutJavaScript(TestRun run) {
         return open(run, Map.of("profile.managed_default_content_settings.javascript", 2));
     }
 
@@ -71,11 +71,11 @@ public final class Browser {
                 .usingAnyFreePort()
                 .build();
         ChromeDriver driver = new ChromeDriver(service, options);
-        run.atEnd(driver::quit);
+        run.addCleanup(driver::quit);
         return new Browser(driver);
     }
 
-    public void go(String url) {
+    public void navigateTo(String url) {
         driver.get(url);
     }
 
@@ -84,36 +84,36 @@ public final class Browser {
     }
 
     /** Emulates a phone viewport, which is narrower than the minimum window size. */
-    public void asPhone(int height) {
+    public void emulatePhone(int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", 375, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    public void timeZone(String zone) {
+    public void setTimeZone(String zone) {
         driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
     }
 
-    public void asDesktop(int height) {
+    public void emulateDesktop(int height) {
         driver.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
         resize(1280, height);
     }
 
     /** Moves the mouse over an element. */
-    public void point(String selector) {
+    public void hover(String selector) {
         new Actions(driver)
                 .moveToElement(driver.findElement(By.cssSelector(selector)))
                 .perform();
     }
 
     /** Returns the accessibility violations that axe finds on the current page. */
-    public List<?> violations() throws IOException, InterruptedException {
-        run(Files.readString(ClientTools.library("axe").resolve("axe.min.js")));
-        return (List<?>) Objects.requireNonNull(run(
+    public List<?> accessibilityViolations() throws IOException, InterruptedException {
+        runScript(Files.readString(ClientTools.fetchLibrary("axe").resolve("axe.min.js")));
+        return (List<?>) Objects.requireNonNull(runScript(
                 "return axe.run().then(result => result.violations.map(each => each.id + ': ' + each.nodes[0].html))"));
     }
 
-    public String address() {
+    public String currentUrl() {
         return driver.getCurrentUrl();
     }
 
@@ -140,7 +140,7 @@ public final class Browser {
         return driver.findElements(By.cssSelector(selector)).size();
     }
 
-    public long shown(String selector) {
+    public long countVisible(String selector) {
         return driver.findElements(By.cssSelector(selector)).stream()
                 .filter(WebElement::isDisplayed)
                 .count();
@@ -152,7 +152,7 @@ public final class Browser {
 
     /** Clicks an element, retrying until it is clickable. */
     public void click(String selector) {
-        Waiting.until("a click on " + selector, () -> {
+        Await.until("a click on " + selector, () -> {
             try {
                 driver.findElement(By.cssSelector(selector)).click();
                 return true;
@@ -173,7 +173,7 @@ public final class Browser {
     }
 
     /** Replaces the content of an element. */
-    public void retype(String selector, String text) {
+    public void replaceText(String selector, String text) {
         type(selector, Keys.chord(Keys.CONTROL, "a"), text);
     }
 
@@ -182,38 +182,38 @@ public final class Browser {
     }
 
     /** Runs JavaScript in the page, and returns the result. */
-    public @Nullable Object run(String script, Object... arguments) {
+    public @Nullable Object runScript(String script, Object... arguments) {
         return ((JavascriptExecutor) driver).executeScript(script, arguments);
     }
 
     /** Waits until the first matching element contains the text. */
-    public void await(String selector, String text) {
-        Waiting.until(
-                "'" + text + "' in " + selector + " of " + address(),
+    public void awaitText(String selector, String text) {
+        Await.until(
+                "'" + text + "' in " + selector + " of " + currentUrl(),
                 () -> text(selector).contains(text));
     }
 
     /** Waits until exactly {@code count} elements match the selector. */
     public void awaitCount(String selector, int count) {
-        Waiting.until(count + " of " + selector + " in " + address(), () -> count(selector) == count);
+        Await.until(count + " of " + selector + " in " + currentUrl(), () -> count(selector) == count);
     }
 
     /** Waits until the page's JavaScript has initialized. */
-    public void awaitScript() {
+    public void awaitScriptReady() {
         awaitCount("html[data-ready]", 1);
     }
 
     /** Sets the theme cookie, as the web UI's theme button does. */
-    public void theme(String theme) {
-        run("document.cookie = 'quorumgate-theme=" + theme + "; path=/'");
+    public void setTheme(String theme) {
+        runScript("document.cookie = 'quorumgate-theme=" + theme + "; path=/'");
     }
 
-    public void picture(Path file) throws IOException {
+    public void saveScreenshot(Path file) throws IOException {
         Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /** Returns the browser's console messages, such as script errors and Content Security Policy violations. */
-    public List<String> complaints() {
+    public List<String> consoleMessages() {
         return driver.manage().logs().get("browser").getAll().stream()
                 .map(entry -> entry.getLevel() + " " + entry.getMessage())
                 .toList();

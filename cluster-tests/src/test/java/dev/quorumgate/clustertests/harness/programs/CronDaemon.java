@@ -24,7 +24,7 @@ public final class CronDaemon {
     /** Skips the test if the daemon cannot run here. */
     public static void assumeAvailable() throws IOException, InterruptedException {
         for (String program : List.of("cron", "unshare", "curl")) {
-            assumeTrue(Shell.has(program), "skipped: the program '" + program + "' is missing");
+            assumeTrue(Shell.isOnPath(program), "skipped: the program '" + program + "' is missing");
         }
         assumeTrue(
                 Shell.run(List.of("unshare", "--mount", "true")).succeeded(),
@@ -37,7 +37,7 @@ public final class CronDaemon {
      */
     public static NodeProcess start(TestRun run, String lines) throws IOException {
         Path crontab = Files.writeString(run.directory("cron").resolve("crontab"), "MAILTO=\"\"\n" + lines);
-        NodeProcess daemon = run.process(
+        NodeProcess daemon = run.newProcess(
                 "cron",
                 List.of("unshare", "--mount", "--propagation=private", "sh", "-ec", SCRIPT, crontab.toString()));
         daemon.start();

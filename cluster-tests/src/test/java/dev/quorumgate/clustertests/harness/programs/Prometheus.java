@@ -9,7 +9,7 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 public final class Prometheus {
     private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
     /** Long waits are split into steps of this length, which is well below the polling timeout. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+    private static final Duration WAIT_STEP = Duration.ofSeconds(20);
 
     private final Gateway http;
 
@@ -50,15 +50,15 @@ public final class Prometheus {
      * Starts a Prometheus server that runs until the test ends. Skips the test if Prometheus is unavailable.
      *
      * @param target the {@code host:port} to scrape with {@code honor_labels}, like a Pushgateway
-     * @param half the value of {@code collect[]}: {@code pushed}, {@code node}, or empty for all metrics
+     * @param collect the value of {@code collect[]}: {@code pushed}, {@code node}, or empty for all metrics
      */
-    public static Prometheus start(TestRun run, String target, String half, String... flags)
+    public static Prometheus start(TestRun run, String target, String collect, String... flags)
             throws IOException, InterruptedException {
-        return start(run, "prometheus", target, half, List.of(), List.of(flags));
+        return start(run, "prometheus", target, collect, List.of(), List.of(flags));
     }
 
     /** Starts a Prometheus server that scrapes the pushed metrics with a single {@code scrape_protocols} entry. */
-    public static Prometheus startFor(TestRun run, String target, String protocol)
+    public static Prometheus startWithProtocol(TestRun run, String target, String protocol)
             throws IOException, InterruptedException {
         return start(
                 run,
@@ -70,26 +70,26 @@ public final class Prometheus {
     }
 
     /** Starts the given Prometheus binary, which scrapes the pushed metrics. */
-    public static Prometheus startProgram(TestRun run, Path program, String name, String target)
+    public static Prometheus startBinary(TestRun run, Path program, String name, String target)
             throws IOException, InterruptedException {
-        Path configuration = configuration(run, name, target, "pushed", List.of());
-        return start(run, program, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), List.of());
+        Path configuration = writeConfiguration(run, name, target, "pushed", List.of());
+        return start(run, program, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
     }
 
     /** Starts a Prometheus server with extra YAML lines in its scrape job, such as TLS or basic auth settings. */
-    public static Prometheus startWith(TestRun run, String target, List<String> settings)
+    public static Prometheus startWithSettings(TestRun run, String target, List<String> settings)
             throws IOException, InterruptedException {
         return start(run, "prometheus", target, "", settings, List.of());
     }
 
     private static Prometheus start(
-            TestRun run, String name, String target, String half, List<String> settings, List<String> flags)
+            TestRun run, String name, String target, String collect, List<String> settings, List<String> flags)
             throws IOException, InterruptedException {
-        Path configuration = configuration(run, name, target, half, settings);
-        return start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.take(), flags);
+        Path configuration = writeConfiguration(run, name, target, collect, settings);
+        return start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), flags);
     }
 
-    private static Path configuration(TestRun run, String name, String target, String half, List<String> settings)
+    private static Path writeConfiguration(TestRun run, String name, String target, String collect, List<String> settings)
             throws IOException {
         return Files.writeString(run.directory(name).resolve("prometheus.yml"), """
                 global:
@@ -103,7 +103,7 @@ public final class Prometheus {
                       - targets: ['%s']
                 %s
                 """.formatted(
-                        half.isEmpty() ? "" : "'collect[]': [" + half + "]", target, String.join("\n", settings)));
+                        collect.isEmpty() ? "" : "'collect[]': [" + collect + "]", target, String.join("\n", settings)));
     }
 
     /**
@@ -115,7 +115,7 @@ public final class Prometheus {
     public static Prometheus start(
             TestRun run, String name, List<String> prefix, Path configuration, String address, List<String> flags)
             throws IOException, InterruptedException {
-        return start(run, ClientTools.peer("prometheus"), name, prefix, configuration, address, flags);
+        return start(run, ClientTools.fetchProgram("prometheus"), name, prefix, configuration, address, flags);
     }
 
     private static Prometheus start(
@@ -134,39 +134,39 @@ public final class Prometheus {
                 "--storage.tsdb.path=" + run.directory(name).resolve("data"),
                 "--web.listen-address=" + address));
         command.addAll(flags);
-        run.process(name, command).start();
+        run.newProcess(name, command).start();
         Prometheus prometheus = new Prometheus(new Gateway(URI.create("http://" + address)));
-        Waiting.until("Prometheus is ready", prometheus.http::isReady);
+        Await.until("Prometheus is ready", prometheus.http::isReady);
         return prometheus;
     }
 
     /** Waits until Prometheus has kept scraping for the given duration. Requires at least one earlier scrape. */
-    public void awaitTime(Duration span) {
+    public void awaitScrapingFor(Duration span) {
         long end = lastScrapeMillis() + span.toMillis();
         for (long goal = 0; goal < end; ) {
-            goal = Math.min(end, lastScrapeMillis() + LONGEST_WAIT.toMillis());
+            goal = Math.min(end, lastScrapeMillis() + WAIT_STEP.toMillis());
             long next = goal;
-            Waiting.until("Prometheus has gone on for a while", () -> lastScrapeMillis() >= next);
+            Await.until("Prometheus has gone on for a while", () -> lastScrapeMillis() >= next);
         }
     }
 
     /** Returns the name and identifying labels of each firing alert. */
-    public Set<String> firing() {
-        return names(query(FIRING));
+    public Set<String> firingAlerts() {
+        return formatAlerts(query(FIRING));
     }
 
     /** Returns the alerts that have fired since the given time in epoch milliseconds. */
-    public Set<String> firedSince(long millis) {
-        return names(history(FIRING).stream()
+    public Set<String> alertsFiredSince(long millis) {
+        return formatAlerts(queryHistory(FIRING).stream()
                 .filter(alert -> alert.samples().stream().anyMatch(sample -> sample.millis() >= millis))
                 .toList());
     }
 
     /** Returns the {@code runbook_url} of each pending or firing alert, by alert name. */
-    public Map<String, String> runbooks() throws IOException, InterruptedException {
+    public Map<String, String> runbookUrls() throws IOException, InterruptedException {
         Map<String, String> urls = new TreeMap<>();
-        for (JsonElement each : data("/api/v1/alerts").getAsJsonArray("alerts")) {
-            JsonObject alert = each.getAsJsonObject();
+        for (JsonElement element : fetchApiData("/api/v1/alerts").getAsJsonArray("alerts")) {
+            JsonObject alert = element.getAsJsonObject();
             urls.put(
                     alert.getAsJsonObject("labels").get("alertname").getAsString(),
                     alert.getAsJsonObject("annotations").get("runbook_url").getAsString());
@@ -176,14 +176,14 @@ public final class Prometheus {
 
     /** Returns the rules that failed their last evaluation or have not been evaluated yet. */
     public List<JsonObject> unhealthyRules() throws IOException, InterruptedException {
-        return data("/api/v1/rules").getAsJsonArray("groups").asList().stream()
+        return fetchApiData("/api/v1/rules").getAsJsonArray("groups").asList().stream()
                 .flatMap(group -> group.getAsJsonObject().getAsJsonArray("rules").asList().stream())
                 .map(JsonElement::getAsJsonObject)
                 .filter(rule -> !rule.get("health").getAsString().equals("ok"))
                 .toList();
     }
 
-    private JsonObject data(String path) throws IOException, InterruptedException {
+    private JsonObject fetchApiData(String path) throws IOException, InterruptedException {
         Response response = http.get(path);
         if (response.status() != 200) {
             throw new IllegalStateException(path + ": " + response);
@@ -191,7 +191,7 @@ public final class Prometheus {
         return JsonParser.parseString(response.text()).getAsJsonObject().getAsJsonObject("data");
     }
 
-    private static Set<String> names(List<Series> alerts) {
+    private static Set<String> formatAlerts(List<Series> alerts) {
         return alerts.stream()
                 .map(alert -> {
                     Map<String, String> labels = new TreeMap<>(alert.labels());
@@ -203,7 +203,7 @@ public final class Prometheus {
     }
 
     private long lastScrapeMillis() {
-        return history("up").stream()
+        return queryHistory("up").stream()
                 .flatMap(series -> series.samples().stream())
                 .mapToLong(Sample::millis)
                 .max()
@@ -212,13 +212,13 @@ public final class Prometheus {
 
     /** Waits until {@code count} more scrapes have been stored, failed ones included. */
     public void awaitScrapes(int count) {
-        double goal = scrapes() + count;
-        Waiting.until("Prometheus has scraped " + goal + " times", () -> scrapes() >= goal);
+        double goal = countScrapes() + count;
+        Await.until("Prometheus has scraped " + goal + " times", () -> countScrapes() >= goal);
     }
 
     /** Waits until the latest scrape of every target has succeeded. */
-    public void awaitGoodScrapes() {
-        Waiting.until("Prometheus has scraped all well", () -> {
+    public void awaitAllTargetsUp() {
+        Await.until("Prometheus has scraped all well", () -> {
             List<Series> up = query("up");
             return !up.isEmpty()
                     && up.stream().allMatch(each -> each.samples().get(0).value() == 1);
@@ -226,7 +226,7 @@ public final class Prometheus {
     }
 
     /** Returns the value of a PromQL expression that must yield exactly one series. */
-    public double value(String expression) {
+    public double queryValue(String expression) {
         List<Series> series = query(expression);
         if (series.size() != 1) {
             throw new IllegalStateException(expression + " gives " + series);
@@ -236,16 +236,16 @@ public final class Prometheus {
 
     /** Returns the type of a metric in the last scrape, or an empty string if no target has the metric. */
     public String typeOf(String metric) throws IOException, InterruptedException {
-        JsonObject all = data("/api/v1/metadata");
+        JsonObject metadata = fetchApiData("/api/v1/metadata");
         // OpenMetrics names a counter without its suffix.
-        String name = all.has(metric) ? metric : metric.replaceFirst("_total$", "");
-        return all.has(name)
-                ? all.getAsJsonArray(name).get(0).getAsJsonObject().get("type").getAsString()
+        String name = metadata.has(metric) ? metric : metric.replaceFirst("_total$", "");
+        return metadata.has(name)
+                ? metadata.getAsJsonArray(name).get(0).getAsJsonObject().get("type").getAsString()
                 : "";
     }
 
     /** Returns the last hour of samples of all series that match the selector. */
-    public List<Series> history(String selector) {
+    public List<Series> queryHistory(String selector) {
         return query(selector + "[1h]");
     }
 
@@ -253,11 +253,11 @@ public final class Prometheus {
     public List<Series> query(String expression) {
         String path = "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8);
         try {
-            List<Series> all = new ArrayList<>();
-            for (JsonElement each : data(path).getAsJsonArray("result")) {
-                all.add(series(each.getAsJsonObject()));
+            List<Series> result = new ArrayList<>();
+            for (JsonElement element : fetchApiData(path).getAsJsonArray("result")) {
+                result.add(parseSeries(element.getAsJsonObject()));
             }
-            return all;
+            return result;
         } catch (IOException e) {
             throw new IllegalStateException(expression, e);
         } catch (InterruptedException e) {
@@ -266,28 +266,28 @@ public final class Prometheus {
         }
     }
 
-    private double scrapes() {
+    private double countScrapes() {
         return query("count_over_time(up[1h])").stream()
                 .mapToDouble(series -> series.samples().get(0).value())
                 .sum();
     }
 
-    private static Series series(JsonObject object) {
+    private static Series parseSeries(JsonObject object) {
         Map<String, String> labels = new TreeMap<>();
         object.getAsJsonObject("metric")
                 .entrySet()
                 .forEach(label -> labels.put(label.getKey(), label.getValue().getAsString()));
         List<Sample> samples = new ArrayList<>();
         if (object.has("value")) {
-            samples.add(sample(object.getAsJsonArray("value")));
+            samples.add(parseSample(object.getAsJsonArray("value")));
         } else if (object.has("values")) {
-            object.getAsJsonArray("values").forEach(each -> samples.add(sample(each.getAsJsonArray())));
+            object.getAsJsonArray("values").forEach(each -> samples.add(parseSample(each.getAsJsonArray())));
         } // otherwise a native histogram; query it with a function such as histogram_count
         return new Series(labels, samples);
     }
 
-    private static Sample sample(JsonArray pair) {
+    private static Sample parseSample(JsonArray pair) {
         long millis = pair.get(0).getAsBigDecimal().movePointRight(3).longValueExact();
-        return new Sample(millis, Exposition.number(pair.get(1).getAsString()));
+        return new Sample(millis, Exposition.parseValue(pair.get(1).getAsString()));
     }
 }

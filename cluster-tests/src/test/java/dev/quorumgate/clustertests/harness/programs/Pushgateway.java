@@ -4,7 +4,7 @@ import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,29 +18,29 @@ public final class Pushgateway {
      * any.
      */
     public static Gateway start(TestRun run, String... flags) throws Exception {
-        Gateway gateway = new Gateway(URI.create("http://" + launch(run, "pushgateway", flags) + prefix(flags)));
-        Waiting.until("the Pushgateway is ready", gateway::isReady);
+        Gateway gateway = new Gateway(URI.create("http://" + launch(run, "pushgateway", flags) + findRoutePrefix(flags)));
+        Await.until("the Pushgateway is ready", gateway::isReady);
         String version = JsonParser.parseString(gateway.get("/api/v1/status").text())
                 .getAsJsonObject()
                 .getAsJsonObject("data")
                 .getAsJsonObject("build_information")
                 .get("version")
                 .getAsString();
-        Fetched.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
+        Prerequisites.require(version.startsWith("1.11."), "the fetched Pushgateway is " + version + ", not 1.11");
         return gateway;
     }
 
     /** Starts a Pushgateway without waiting for readiness, and returns its {@code host:port}. */
     public static String launch(TestRun run, String name, String... flags) throws Exception {
-        String address = "127.0.0.1:" + FreePorts.take();
+        String address = "127.0.0.1:" + FreePorts.allocate();
         List<String> command = new ArrayList<>(List.of(
-                ClientTools.peer("pushgateway").toString(), "--persistence.file=", "--web.listen-address=" + address));
+                ClientTools.fetchProgram("pushgateway").toString(), "--persistence.file=", "--web.listen-address=" + address));
         command.addAll(List.of(flags));
-        run.process(name, command).start();
+        run.newProcess(name, command).start();
         return address;
     }
 
-    private static String prefix(String... flags) {
+    private static String findRoutePrefix(String... flags) {
         String name = "--web.route-prefix=";
         for (String flag : flags) {
             if (flag.startsWith(name)) {

@@ -9,28 +9,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The nodes behind a load balancer, and the order in which a request tries them. Thread-safe. */
 interface Backends {
-    List<ClusterNode> order();
+    List<ClusterNode> candidates();
 
     /** Returns true if the node receives requests even while other nodes are available. */
     boolean prefers(ClusterNode node);
 
     /** Records that a connection to the node has failed. */
-    void unreachable(ClusterNode node);
+    void recordUnreachable(ClusterNode node);
 
     /** Sends all requests to one preferred node, until that node becomes unreachable. */
-    final class Preferred implements Backends {
+    final class Failover implements Backends {
         private volatile List<ClusterNode> order;
 
-        Preferred(List<ClusterNode> order) {
+        Failover(List<ClusterNode> order) {
             this.order = List.copyOf(order);
         }
 
         void prefer(ClusterNode node) {
-            order = moved(node, 0);
+            order = withNodeAt(node, 0);
         }
 
         @Override
-        public List<ClusterNode> order() {
+        public List<ClusterNode> candidates() {
             return order;
         }
 
@@ -40,11 +40,11 @@ interface Backends {
         }
 
         @Override
-        public void unreachable(ClusterNode node) {
-            order = moved(node, order.size() - 1);
+        public void recordUnreachable(ClusterNode node) {
+            order = withNodeAt(node, order.size() - 1);
         }
 
-        private List<ClusterNode> moved(ClusterNode node, int position) {
+        private List<ClusterNode> withNodeAt(ClusterNode node, int position) {
             List<ClusterNode> next = new ArrayList<>(order);
             next.remove(node);
             next.add(position, node);
@@ -56,17 +56,17 @@ interface Backends {
      * Sends requests round-robin to the nodes that passed their last readiness check, and uses the other nodes only as
      * a fallback.
      */
-    final class Ready implements Backends {
-        private final List<ClusterNode> all;
+    final class RoundRobin implements Backends {
+        private final List<ClusterNode> nodes;
         private final Set<ClusterNode> ready = ConcurrentHashMap.newKeySet();
-        private final AtomicInteger turn = new AtomicInteger();
+        private final AtomicInteger nextIndex = new AtomicInteger();
 
-        Ready(List<ClusterNode> all) {
-            this.all = List.copyOf(all);
+        RoundRobin(List<ClusterNode> nodes) {
+            this.nodes = List.copyOf(nodes);
         }
 
-        void look() throws InterruptedException {
-            for (ClusterNode node : all) {
+        void pollReadiness() throws InterruptedException {
+            for (ClusterNode node : nodes) {
                 if (node.gateway().isReady()) {
                     ready.add(node);
                 } else {
@@ -81,13 +81,13 @@ interface Backends {
         }
 
         @Override
-        public List<ClusterNode> order() {
+        public List<ClusterNode> candidates() {
             List<ClusterNode> order = new ArrayList<>();
-            int first = turn.getAndIncrement();
-            for (boolean wanted : new boolean[] {true, false}) {
-                for (int i = 0; i < all.size(); i++) {
-                    ClusterNode node = all.get(Math.floorMod(first + i, all.size()));
-                    if (ready.contains(node) == wanted) {
+            int first = nextIndex.getAndIncrement();
+            for (boolean wantReady : new boolean[] {true, false}) {
+                for (int i = 0; i < nodes.size(); i++) {
+                    ClusterNode node = nodes.get(Math.floorMod(first + i, nodes.size()));
+                    if (ready.contains(node) == wantReady) {
                         order.add(node);
                     }
                 }
@@ -96,7 +96,7 @@ interface Backends {
         }
 
         @Override
-        public void unreachable(ClusterNode node) {
+        public void recordUnreachable(ClusterNode node) {
             ready.remove(node);
         }
     }

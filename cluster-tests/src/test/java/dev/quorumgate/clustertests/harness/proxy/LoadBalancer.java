@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
  * would look like a failure.
  */
 public final class LoadBalancer {
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final LocalServer server;
     private final Backends backends;
-    private volatile String lastToResponse = "";
+    private volatile String lastResponder = "";
 
     private LoadBalancer(LocalServer server, Backends backends) {
         this.server = server;
@@ -31,30 +31,30 @@ public final class LoadBalancer {
 
     /** Starts a load balancer that prefers one node, initially the first, and runs until the test ends. */
     public static LoadBalancer start(TestRun run, List<ClusterNode> nodes) throws IOException {
-        return start(run, new Backends.Preferred(nodes));
+        return start(run, new Backends.Failover(nodes));
     }
 
     /** Starts a load balancer that checks readiness ten times per second, and uses the ready nodes round-robin. */
-    public static LoadBalancer checking(TestRun run, List<ClusterNode> nodes) throws IOException, InterruptedException {
-        Backends.Ready backends = new Backends.Ready(nodes);
-        backends.look();
+    public static LoadBalancer startRoundRobin(TestRun run, List<ClusterNode> nodes) throws IOException, InterruptedException {
+        Backends.RoundRobin backends = new Backends.RoundRobin(nodes);
+        backends.pollReadiness();
         LoadBalancer balancer = start(run, backends);
-        Thread looking = new Thread(
+        Thread poller = new Thread(
                 () -> {
                     try {
                         while (true) {
-                            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-                            backends.look();
+                            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                            backends.pollReadiness();
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 },
                 "balancer-checks");
-        looking.start();
-        run.atEnd(() -> {
-            looking.interrupt();
-            looking.join();
+        poller.start();
+        run.addCleanup(() -> {
+            poller.interrupt();
+            poller.join();
         });
         return balancer;
     }
@@ -62,7 +62,7 @@ public final class LoadBalancer {
     private static LoadBalancer start(TestRun run, Backends backends) throws IOException {
         LocalServer server = LocalServer.create();
         LoadBalancer balancer = new LoadBalancer(server, backends);
-        server.start(run, "/", balancer::pass);
+        server.start(run, "/", balancer::forward);
         return balancer;
     }
 
@@ -78,7 +78,7 @@ public final class LoadBalancer {
 
     /** Makes {@code node} the first choice for later requests. Not supported in round-robin mode. */
     public void prefer(ClusterNode node) {
-        if (!(backends instanceof Backends.Preferred preferred)) {
+        if (!(backends instanceof Backends.Failover preferred)) {
             throw new IllegalStateException("its nodes take turns");
         }
         preferred.prefer(node);
@@ -90,25 +90,25 @@ public final class LoadBalancer {
     }
 
     /** Returns the name of the node that most recently responded with 200. */
-    public String lastToAnswer() {
-        return lastToResponse;
+    public String lastResponder() {
+        return lastResponder;
     }
 
-    private void pass(HttpExchange exchange) throws IOException {
+    private void forward(HttpExchange exchange) throws IOException {
         try (exchange) {
-            byte[] request = PassedRequest.of(exchange);
-            for (ClusterNode node : backends.order()) {
-                try (Socket socket = connected(node)) {
+            byte[] request = ProxiedRequest.serialize(exchange);
+            for (ClusterNode node : backends.candidates()) {
+                try (Socket socket = connect(node)) {
                     socket.getOutputStream().write(request);
-                    PassedResponse response =
-                            PassedResponse.parse(socket.getInputStream().readAllBytes());
+                    ProxiedResponse response =
+                            ProxiedResponse.parse(socket.getInputStream().readAllBytes());
                     if (response.status() == 200) {
-                        lastToResponse = node.name();
+                        lastResponder = node.name();
                     }
                     response.sendTo(exchange);
                     return;
                 } catch (ConnectException e) {
-                    backends.unreachable(node);
+                    backends.recordUnreachable(node);
                 }
             }
             exchange.sendResponseHeaders(503, -1);
@@ -117,7 +117,7 @@ public final class LoadBalancer {
         }
     }
 
-    private static Socket connected(ClusterNode node) throws IOException {
+    private static Socket connect(ClusterNode node) throws IOException {
         Socket socket = new Socket();
         socket.connect(
                 new InetSocketAddress(node.address().host(), node.address().httpPort()));

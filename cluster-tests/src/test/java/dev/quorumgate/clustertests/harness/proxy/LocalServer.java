@@ -21,7 +21,7 @@ final class LocalServer {
     /** Binds a free port. The server responds only after {@link #start} is called. */
     static LocalServer create() throws IOException {
         return new LocalServer(
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.take()), 0));
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.allocate()), 0));
     }
 
     /** Serves requests under {@code path} until the test ends. */
@@ -30,7 +30,7 @@ final class LocalServer {
         server.setExecutor(threads);
         server.createContext(path, handler);
         server.start();
-        run.atEnd(() -> {
+        run.addCleanup(() -> {
             server.stop(0);
             threads.shutdownNow();
         });

@@ -23,46 +23,46 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ResponseDropper implements AutoCloseable {
     private static final int FRAME_HEAD_BYTES = 9;
     private static final int HEADERS_FRAME = 1;
-    private static final byte[] TIMEOUT =
+    private static final byte[] TIMEOUT_RESPONSE =
             "HTTP/1.1 504 Gateway Timeout\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII);
 
-    private final int every;
+    private final int dropInterval;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final AtomicInteger responses = new AtomicInteger();
 
-    private interface Passing {
-        void pass(InputStream from, OutputStream to) throws IOException;
+    private interface Forwarder {
+        void forward(InputStream from, OutputStream to) throws IOException;
     }
 
     /** Creates a proxy that drops every n-th successful export response, for the given n. */
-    public ResponseDropper(int every) {
-        this.every = every;
+    public ResponseDropper(int dropInterval) {
+        this.dropInterval = dropInterval;
     }
 
     /** Starts proxying to an HTTP port, and returns the proxy's address. */
-    public String http(int port) throws IOException {
-        return listen(port, this::passHttp);
+    public String proxyHttp(int port) throws IOException {
+        return listen(port, this::forwardHttp);
     }
 
     /** Starts proxying to a gRPC port, and returns the proxy's address. */
-    public String grpc(int port) throws IOException {
-        return listen(port, this::passFrames);
+    public String proxyGrpc(int port) throws IOException {
+        return listen(port, this::forwardFrames);
     }
 
-    public int dropped() {
-        return responses.get() / every;
+    public int droppedCount() {
+        return responses.get() / dropInterval;
     }
 
-    private String listen(int port, Passing ofResponses) throws IOException {
+    private String listen(int port, Forwarder responseForwarder) throws IOException {
         ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         listeners.add(listener);
         threads.execute(() -> {
             try {
                 while (true) {
                     Socket client = listener.accept();
-                    threads.execute(() -> connect(client, port, ofResponses));
+                    threads.execute(() -> connect(client, port, responseForwarder));
                 }
             } catch (IOException | RejectedExecutionException e) {
                 // the test has ended
@@ -71,32 +71,32 @@ public final class ResponseDropper implements AutoCloseable {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    private void connect(Socket client, int port, Passing ofResponses) {
+    private void connect(Socket client, int port, Forwarder responseForwarder) {
         try (client;
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            threads.execute(() -> pass(client, node, InputStream::transferTo));
-            pass(node, client, ofResponses);
+            threads.execute(() -> forward(client, node, InputStream::transferTo));
+            forward(node, client, responseForwarder);
         } catch (IOException e) {
             // the node is down
         }
     }
 
-    private static void pass(Socket from, Socket to, Passing passing) {
+    private static void forward(Socket from, Socket to, Forwarder forwarder) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
-            passing.pass(from.getInputStream(), to.getOutputStream());
+            forwarder.forward(from.getInputStream(), to.getOutputStream());
         } catch (IOException e) {
             // one side has closed the connection
         }
     }
 
-    private void passHttp(InputStream node, OutputStream client) throws IOException {
+    private void forwardHttp(InputStream node, OutputStream client) throws IOException {
         byte[] bytes = new byte[8192];
         for (int length = node.read(bytes); length >= 0; length = node.read(bytes)) {
             String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
-            if (text.matches("(?s)HTTP/1.1 200.*Content-Type: application/(x-protobuf|json)\r\n.*") && isLost()) {
-                client.write(TIMEOUT, 0, dropped() % 2 == 0 ? TIMEOUT.length : 0);
+            if (text.matches("(?s)HTTP/1.1 200.*Content-Type: application/(x-protobuf|json)\r\n.*") && shouldDropNext()) {
+                client.write(TIMEOUT_RESPONSE, 0, droppedCount() % 2 == 0 ? TIMEOUT_RESPONSE.length : 0);
                 return;
             }
             client.write(bytes, 0, length);
@@ -107,12 +107,12 @@ public final class ResponseDropper implements AutoCloseable {
      * Forwards HTTP/2 frames until a response must be dropped. A HEADERS frame without END_STREAM starts a successful
      * gRPC response.
      */
-    private void passFrames(InputStream node, OutputStream client) throws IOException {
+    private void forwardFrames(InputStream node, OutputStream client) throws IOException {
         DataInputStream frames = new DataInputStream(node);
         byte[] head = new byte[FRAME_HEAD_BYTES];
         while (true) {
             frames.readFully(head);
-            if (head[3] == HEADERS_FRAME && (head[4] & 1) == 0 && isLost()) {
+            if (head[3] == HEADERS_FRAME && (head[4] & 1) == 0 && shouldDropNext()) {
                 return;
             }
             client.write(head);
@@ -120,8 +120,8 @@ public final class ResponseDropper implements AutoCloseable {
         }
     }
 
-    private boolean isLost() {
-        return responses.incrementAndGet() % every == 0;
+    private boolean shouldDropNext() {
+        return responses.incrementAndGet() % dropInterval == 0;
     }
 
     @Override

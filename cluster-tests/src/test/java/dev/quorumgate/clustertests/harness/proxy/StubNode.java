@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class StubNode {
     /** A pseudo status that makes the stub read the request and close the connection without responding. */
-    public static final int DIES = 0;
+    public static final int NO_RESPONSE = 0;
 
     private final LocalServer server;
     private final String prefix;
@@ -37,7 +37,7 @@ public final class StubNode {
     public static StubNode start(TestRun run, String prefix, int status) throws IOException {
         LocalServer server = LocalServer.create();
         StubNode node = new StubNode(server, prefix, status);
-        server.start(run, prefix + "/", node::answer);
+        server.start(run, prefix + "/", node::handle);
         return node;
     }
 
@@ -61,16 +61,16 @@ public final class StubNode {
     }
 
     /** Makes {@code /-/ready} return 503, while {@code /-/healthy} still returns 200. */
-    public void unready() {
+    public void markUnready() {
         ready = false;
     }
 
     /** Sets an action to run before each response, except for health checks. */
-    public void beforeAnswer(Runnable action) {
+    public void runBeforeResponse(Runnable action) {
         beforeResponse = action;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
             if (exchange.getProtocol().equals("HTTP/1.1")
@@ -88,7 +88,7 @@ public final class StubNode {
             forwardedFor.add(
                     String.join(", ", exchange.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of())));
             beforeResponse.run();
-            if (status != DIES) {
+            if (status != NO_RESPONSE) {
                 exchange.sendResponseHeaders(status, -1);
             }
         }

@@ -28,30 +28,30 @@ public final class AlertRules {
         this.text = text;
     }
 
-    public static AlertRules shipped() throws IOException {
+    public static AlertRules load() throws IOException {
         return new AlertRules(Files.readString(SHIPPED));
     }
 
     /** Returns a copy with all wait times, ranges and offsets divided by the factor. Age thresholds are unchanged. */
-    public AlertRules fasterBy(int factor) {
+    public AlertRules withSpeedup(int factor) {
         return new AlertRules(DURATION.matcher(text)
                 .replaceAll(each -> Matcher.quoteReplacement(
-                        each.group(1) + millis(each.group(2), each.group(3)) / factor + "ms")));
+                        each.group(1) + toMillis(each.group(2), each.group(3)) / factor + "ms")));
     }
 
     /** Returns a copy with a substring replaced. Throws if the rules do not contain the substring. */
-    public AlertRules with(String shipped, String other) {
-        if (!text.contains(shipped)) {
-            throw new IllegalArgumentException("no '" + shipped + "' in " + SHIPPED);
+    public AlertRules withReplacement(String target, String replacement) {
+        if (!text.contains(target)) {
+            throw new IllegalArgumentException("no '" + target + "' in " + SHIPPED);
         }
-        return new AlertRules(text.replace(shipped, other));
+        return new AlertRules(text.replace(target, replacement));
     }
 
     public String text() {
         return text;
     }
 
-    private static long millis(String number, String unit) {
+    private static long toMillis(String number, String unit) {
         long count = Long.parseLong(number);
         return switch (unit) {
             case "s" -> Duration.ofSeconds(count).toMillis();

@@ -16,30 +16,30 @@ public final class Chart {
     private Chart() {}
 
     public static Shell.Result lint(List<String> options) throws IOException, InterruptedException {
-        return helm(List.of("lint"), options, "");
+        return runHelm(List.of("lint"), options, "");
     }
 
     public static Shell.Result template(List<String> options) throws IOException, InterruptedException {
-        return helm(List.of("template", "quorumgate"), options, "");
+        return runHelm(List.of("template", "quorumgate"), options, "");
     }
 
     /** Renders the chart with the given YAML values. */
     public static Shell.Result template(String values) throws IOException, InterruptedException {
-        return helm(List.of("template", "quorumgate"), List.of("--values=-"), values);
+        return runHelm(List.of("template", "quorumgate"), List.of("--values=-"), values);
     }
 
     /** Returns the notes that Helm prints after installing the chart with the given YAML values. */
-    public static String notes(String values) throws IOException, InterruptedException {
-        return helm(List.of("install", "quorumgate"), List.of("--dry-run=client", "--values=-"), values)
+    public static String renderNotes(String values) throws IOException, InterruptedException {
+        return runHelm(List.of("install", "quorumgate"), List.of("--dry-run=client", "--values=-"), values)
                 .output()
                 .replaceFirst("(?s).*\nNOTES:\n", "");
     }
 
-    private static Shell.Result helm(List<String> verb, List<String> options, String input)
+    private static Shell.Result runHelm(List<String> subcommand, List<String> options, String input)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
-        command.add(ClientTools.library("helm").resolve("helm").toString());
-        command.addAll(verb);
+        command.add(ClientTools.fetchLibrary("helm").resolve("helm").toString());
+        command.addAll(subcommand);
         command.add(DIRECTORY.toString());
         command.addAll(options);
         Shell.Result result = Shell.run(command, Map.of(), input);

@@ -37,18 +37,18 @@ public final class ComposeFile {
     /** Returns the services by name, in file order. */
     public Map<String, Service> services() {
         Map<String, Service> services = new LinkedHashMap<>();
-        map(document, "services").forEach((name, each) -> services.put(name, service(name, asMap(each))));
+        readMap(document, "services").forEach((name, each) -> services.put(name, parseService(name, asMap(each))));
         return services;
     }
 
-    private static Service service(String name, Map<String, Object> each) {
+    private static Service parseService(String name, Map<String, Object> definition) {
         Map<String, String> environment = new LinkedHashMap<>();
-        map(each, "environment").forEach((variable, value) -> environment.put(variable, String.valueOf(value)));
+        readMap(definition, "environment").forEach((variable, value) -> environment.put(variable, String.valueOf(value)));
         return new Service(
-                name, String.valueOf(each.get("image")), list(each, "command"), environment, list(each, "volumes"));
+                name, String.valueOf(definition.get("image")), readStringList(definition, "command"), environment, readStringList(definition, "volumes"));
     }
 
-    private static Map<String, Object> map(Map<String, Object> parent, String key) {
+    private static Map<String, Object> readMap(Map<String, Object> parent, String key) {
         return asMap(parent.getOrDefault(key, Map.of()));
     }
 
@@ -57,7 +57,7 @@ public final class ComposeFile {
         return (Map<String, Object>) value;
     }
 
-    private static List<String> list(Map<String, Object> parent, String key) {
+    private static List<String> readStringList(Map<String, Object> parent, String key) {
         return ((List<?>) parent.getOrDefault(key, List.of()))
                 .stream().map(String::valueOf).toList();
     }

@@ -10,7 +10,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * builds, with the configuration files in {@code docker}.
  */
 public final class ComposedCluster {
-    private static final Path FILES = ComposeFile.path().resolveSibling("");
+    private static final Path DOCKER_DIRECTORY = ComposeFile.path().resolveSibling("");
     private static final String NODE_IMAGE = "quorumgate";
     /** The host name for nginx, which is not a service in the Compose file. */
     private static final String NGINX = "nginx";
@@ -53,7 +53,7 @@ public final class ComposedCluster {
     private final TestRun run;
     private final NamespaceNetwork network;
     private final Map<String, ComposeFile.Service> services;
-    private final Map<String, String> own;
+    private final Map<String, String> extraEnvironment;
     private final TestCluster cluster;
 
     private ComposedCluster(
@@ -61,19 +61,19 @@ public final class ComposedCluster {
             NamespaceNetwork network,
             Map<String, ComposeFile.Service> services,
             Program program,
-            Map<String, String> own) {
+            Map<String, String> extraEnvironment) {
         this.run = run;
         this.network = network;
         this.services = services;
-        this.own = Map.copyOf(own);
+        this.extraEnvironment = Map.copyOf(extraEnvironment);
         this.cluster = TestCluster.of(
                 run.cluster().network(network),
                 services.values().stream()
                         .filter(service -> service.image().equals(NODE_IMAGE))
-                        .map(service -> node(
+                        .map(service -> createNode(
                                 service,
-                                nameOf(service),
-                                run.directory(nameOf(service)),
+                                nodeNameOf(service),
+                                run.directory(nodeNameOf(service)),
                                 program,
                                 service.environment(),
                                 List.of()))
@@ -90,19 +90,19 @@ public final class ComposedCluster {
     /**
      * Creates the nodes without starting them. Skips the test if network namespaces are unavailable.
      *
-     * @param own environment variables for each node, which extend or override the Compose file; {@link #NODE} in a
+     * @param extraEnvironment environment variables for each node, which extend or override the Compose file; {@link #NODE} in a
      *     value is replaced by the node name
      */
-    public static ComposedCluster create(TestRun run, Program program, Map<String, String> own)
+    public static ComposedCluster create(TestRun run, Program program, Map<String, String> extraEnvironment)
             throws IOException, InterruptedException {
         Map<String, ComposeFile.Service> services = ComposeFile.read().services();
         NamespaceNetwork network = NamespaceNetwork.create(run);
         for (String service : services.keySet()) {
-            network.join(service);
+            network.addNode(service);
         }
-        network.join(NGINX);
+        network.addNode(NGINX);
         network.publishNames();
-        return new ComposedCluster(run, network, services, program, own);
+        return new ComposedCluster(run, network, services, program, extraEnvironment);
     }
 
     /** Starts the nodes, and waits until they are ready. */
@@ -111,7 +111,7 @@ public final class ComposedCluster {
         cluster.awaitAllReady();
     }
 
-    private static String nameOf(ComposeFile.Service service) {
+    private static String nodeNameOf(ComposeFile.Service service) {
         return service.command().stream()
                 .filter(each -> each.startsWith(NODE_ID))
                 .map(each -> each.substring(NODE_ID.length()))
@@ -122,12 +122,12 @@ public final class ComposedCluster {
     /**
      * Creates the node for a service, without starting it.
      *
-     * @param label the name of the process and its log
+     * @param processName the name of the process and its log
      * @param flags flags to append to the command line from the Compose file
      */
-    private ClusterNode node(
+    private ClusterNode createNode(
             ComposeFile.Service service,
-            String label,
+            String processName,
             Path storage,
             Program program,
             Map<String, String> environment,
@@ -136,47 +136,47 @@ public final class ComposedCluster {
         List<String> command = new ArrayList<>(network.commandPrefix(service.name()));
         command.add("env");
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
-        own.forEach((variable, value) -> command.add(variable + "=" + value.replace(NODE, nameOf(service))));
+        extraEnvironment.forEach((variable, value) -> command.add(variable + "=" + value.replace(NODE, nodeNameOf(service))));
         // The Docker image sets this variable.
         command.add("QUORUMGATE_STORAGE_PATH=" + storage);
-        command.addAll(program.command(run.temporary(label)));
+        command.addAll(program.command(run.tempDirectory(processName)));
         command.addAll(service.command().subList(1, service.command().size())); // skip the subcommand
         command.addAll(flags);
-        NodeProcess process = run.process(label, command);
-        return new ClusterNode(nameOf(service), process, address, new Gateway(address.httpUri()), storage);
+        NodeProcess process = run.newProcess(processName, command);
+        return new ClusterNode(nodeNameOf(service), process, address, new Gateway(address.httpUri()), storage);
     }
 
     /** Replaces a stopped node with a node that runs another version on the same data. Does not start the new node. */
-    public ClusterNode upgraded(ClusterNode old, Program version) {
+    public ClusterNode createUpgradedNode(ClusterNode old, Program version) {
         ComposeFile.Service service = serviceOf(old);
-        return exchanged(old, node(service, label(old), old.storage(), version, service.environment(), List.of()));
+        return swapNode(old, createNode(service, nextProcessName(old), old.storage(), version, service.environment(), List.of()));
     }
 
     /**
      * Replaces a stopped node with an empty node that will wait to be added to the cluster. Does not start the new
      * node.
      */
-    public ClusterNode replacement(ClusterNode old) {
+    public ClusterNode createReplacement(ClusterNode old) {
         ComposeFile.Service service = serviceOf(old);
         Map<String, String> environment = new LinkedHashMap<>(service.environment());
         environment.remove(INITIAL_MEMBERS);
-        String label = label(old);
+        String processName = nextProcessName(old);
         List<String> flags = List.of(
                 "--cluster.join=" + environment.get(ADMIN_PORTS),
                 "--cluster.advertise-address=" + service.name() + ":9191",
                 "--cluster.listen-address=:9191",
                 "--admin.listen-address=:9192");
-        return exchanged(old, node(service, label, run.directory(label), Program.QUORUMGATE, environment, flags));
+        return swapNode(old, createNode(service, processName, run.directory(processName), Program.QUORUMGATE, environment, flags));
     }
 
     /** Formats a node as an argument for {@code member replace}, such as {@code n1=quorumgate-1:9191:9192}. */
-    public String spelled(ClusterNode node) {
+    public String formatMember(ClusterNode node) {
         return node.name() + "=" + serviceOf(node).name() + ":9191:9192";
     }
 
     /** Returns the member list in the syntax of {@code --cluster.initial-members}. */
     public String members() {
-        return cluster.all().stream().map(this::spelled).collect(Collectors.joining(","));
+        return cluster.allNodes().stream().map(this::formatMember).collect(Collectors.joining(","));
     }
 
     /** Returns the host name at which Prometheus and the other nodes reach a node. */
@@ -188,32 +188,32 @@ public final class ComposedCluster {
      * Partitions a node from all other nodes, in both directions. The load balancer and Prometheus can still reach the
      * node.
      */
-    public void cutOff(ClusterNode node) throws IOException, InterruptedException {
-        for (ClusterNode other : cluster.except(node)) {
-            network.cut(host(node), host(other));
-            network.cut(host(other), host(node));
+    public void isolate(ClusterNode node) throws IOException, InterruptedException {
+        for (ClusterNode other : cluster.nodesExcept(node)) {
+            network.cutLink(host(node), host(other));
+            network.cutLink(host(other), host(node));
         }
     }
 
-    /** Removes the network partitions that {@link #cutOff} created. */
+    /** Removes the network partitions that {@link #isolate} created. */
     public void heal() throws IOException, InterruptedException {
         network.heal();
     }
 
-    private ClusterNode exchanged(ClusterNode old, ClusterNode coming) {
-        cluster.exchange(old, coming);
-        return coming;
+    private ClusterNode swapNode(ClusterNode old, ClusterNode newNode) {
+        cluster.replaceNode(old, newNode);
+        return newNode;
     }
 
     private ComposeFile.Service serviceOf(ClusterNode node) {
         return services.values().stream()
                 .filter(service -> service.image().equals(NODE_IMAGE))
-                .filter(service -> nameOf(service).equals(node.name()))
+                .filter(service -> nodeNameOf(service).equals(node.name()))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private String label(ClusterNode node) {
+    private String nextProcessName(ClusterNode node) {
         int number = 2;
         while (run.hasProcess(node.name() + "-" + number)) {
             number++;
@@ -231,7 +231,7 @@ public final class ComposedCluster {
                 BALANCER,
                 Objects.requireNonNull(services.get(BALANCER)).environment(),
                 "haproxy",
-                List.of("-db", "-f", FILES + "/haproxy.cfg"));
+                List.of("-db", "-f", DOCKER_DIRECTORY + "/haproxy.cfg"));
     }
 
     /** Starts nginx with {@code docker/nginx.conf}, and returns a client for it. */
@@ -243,7 +243,7 @@ public final class ComposedCluster {
                 "nginx",
                 List.of(
                         "-c",
-                        FILES + "/nginx.conf",
+                        DOCKER_DIRECTORY + "/nginx.conf",
                         "-g",
                         "daemon off; pid " + directory.resolve("pid") + ";",
                         "-e",
@@ -261,10 +261,10 @@ public final class ComposedCluster {
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
         command.add(executable.toString());
         command.addAll(arguments);
-        run.process(program, command).start();
+        run.newProcess(program, command).start();
         Gateway balancer =
                 new Gateway(URI.create("http://" + network.address(machine).http()));
-        Waiting.until(program + " passes requests on", balancer::isReady);
+        Await.until(program + " passes requests on", balancer::isReady);
         return balancer;
     }
 
@@ -273,7 +273,7 @@ public final class ComposedCluster {
      * The interval also limits the scrape duration, and a scrape during a leader election needs that much time.
      */
     public Prometheus startPrometheus() throws IOException, InterruptedException {
-        return startPrometheus("5s", AlertRules.shipped());
+        return startPrometheus("5s", AlertRules.load());
     }
 
     /** Starts Prometheus with the given alert rules, and the given scrape and evaluation interval. */
@@ -283,9 +283,9 @@ public final class ComposedCluster {
         for (String volume : service.volumes()) {
             String[] parts = volume.split(":", 3);
             if (parts[0].startsWith("./") && parts[1].startsWith(ETC_PROMETHEUS)) {
-                Path to = etc.resolve(parts[1].substring(ETC_PROMETHEUS.length()));
-                Directories.create(to.resolveSibling(""));
-                Files.copy(FILES.resolve(parts[0]), to);
+                Path target = etc.resolve(parts[1].substring(ETC_PROMETHEUS.length()));
+                Directories.create(target.resolveSibling(""));
+                Files.copy(DOCKER_DIRECTORY.resolve(parts[0]), target);
             }
         }
         Path configuration = etc.resolve("prometheus.yml");

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public record Dashboard(JsonObject json) {
     private static final Path FILE = Build.root().resolve("docker/monitoring/dashboard.json");
 
-    public static Dashboard shipped() throws IOException {
+    public static Dashboard load() throws IOException {
         return new Dashboard(JsonParser.parseString(Files.readString(FILE)).getAsJsonObject());
     }
 
@@ -34,7 +34,7 @@ public record Dashboard(JsonObject json) {
 
     /** Returns all panels, including row panels. */
     public List<JsonObject> panels() {
-        return stream(json.getAsJsonArray("panels")).toList();
+        return streamObjects(json.getAsJsonArray("panels")).toList();
     }
 
     /** Returns the queries by panel title, with the dashboard variables substituted. */
@@ -44,7 +44,7 @@ public record Dashboard(JsonObject json) {
             if (panel.has("targets")) {
                 queries.put(
                         panel.get("title").getAsString(),
-                        stream(panel.getAsJsonArray("targets"))
+                        streamObjects(panel.getAsJsonArray("targets"))
                                 .map(target -> target.get("expr")
                                         .getAsString()
                                         .replace("$__rate_interval", "5m")
@@ -57,11 +57,11 @@ public record Dashboard(JsonObject json) {
     }
 
     /** Runs all queries, and returns the titles of the panels in which some query returns no finite value. */
-    public List<String> emptyPanels(Prometheus prometheus) {
+    public List<String> findEmptyPanels(Prometheus prometheus) {
         return queries().entrySet().stream()
                 .filter(panel -> panel.getValue().stream()
                         .anyMatch(query ->
-                                prometheus.query(query).stream().noneMatch(series -> Double.isFinite(last(series)))))
+                                prometheus.query(query).stream().noneMatch(series -> Double.isFinite(sampleValue(series)))))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -70,13 +70,13 @@ public record Dashboard(JsonObject json) {
      * Renders the panels as text with Grafana's library: one line for each stat panel, with its colour, and one for
      * each table row.
      */
-    public String shown(Prometheus prometheus) throws IOException, InterruptedException {
+    public String renderAsText(Prometheus prometheus) throws IOException, InterruptedException {
         Map<String, List<Prometheus.Series>> responses = new TreeMap<>();
         queries()
-                .forEach((title, all) -> responses.put(
+                .forEach((title, panelQueries) -> responses.put(
                         title,
-                        prometheus.query(all.get(0)).stream()
-                                .filter(series -> Double.isFinite(last(series)))
+                        prometheus.query(panelQueries.get(0)).stream()
+                                .filter(series -> Double.isFinite(sampleValue(series)))
                                 .toList()));
         return Shell.run(
                         List.of(
@@ -85,29 +85,29 @@ public record Dashboard(JsonObject json) {
                                         .resolve("cluster-tests/src/test/clients/node/panels.js")
                                         .toString(),
                                 FILE.toString()),
-                        Map.of("NODE_PATH", ClientTools.library("grafana").toString()),
+                        Map.of("NODE_PATH", ClientTools.fetchLibrary("grafana").toString()),
                         new Gson().toJson(responses))
                 .output();
     }
 
     /** Queries the value of a single-value panel. Returns NaN if there is no data. */
-    public double value(Prometheus prometheus, String title) {
-        return values(prometheus, title, "").getOrDefault("", Double.NaN);
+    public double queryValue(Prometheus prometheus, String title) {
+        return queryValuesByLabel(prometheus, title, "").getOrDefault("", Double.NaN);
     }
 
     /** Runs a panel's first query, and returns the results keyed by the value of the given label. */
-    public Map<String, Double> values(Prometheus prometheus, String title, String label) {
+    public Map<String, Double> queryValuesByLabel(Prometheus prometheus, String title, String label) {
         Map<String, Double> values = new TreeMap<>();
         String query = Objects.requireNonNull(queries().get(title), title).get(0);
-        prometheus.query(query).forEach(series -> values.put(series.labels().getOrDefault(label, ""), last(series)));
+        prometheus.query(query).forEach(series -> values.put(series.labels().getOrDefault(label, ""), sampleValue(series)));
         return values;
     }
 
-    private static double last(Prometheus.Series series) {
+    private static double sampleValue(Prometheus.Series series) {
         return series.samples().get(0).value();
     }
 
-    private static Stream<JsonObject> stream(JsonArray array) {
+    private static Stream<JsonObject> streamObjects(JsonArray array) {
         return array.asList().stream().map(JsonElement::getAsJsonObject);
     }
 }

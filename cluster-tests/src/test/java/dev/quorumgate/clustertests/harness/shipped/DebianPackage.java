@@ -12,20 +12,20 @@ import java.util.List;
 
 /** Builds Debian packages with {@code scripts/package}, and caches them for later tests. */
 public final class DebianPackage {
-    private static final Duration BUILDING_MAX = Duration.ofMinutes(15);
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     private DebianPackage() {}
 
     public static Path ofThisBuild() throws IOException, InterruptedException {
         Build.publishNodeJar();
-        return of(Build.root());
+        return buildIfStale(Build.root());
     }
 
     public static Path ofRevision(String revision) throws IOException, InterruptedException {
-        return of(OlderBuild.of(revision).checkout());
+        return buildIfStale(OlderBuild.of(revision).checkout());
     }
 
-    private static synchronized Path of(Path checkout) throws IOException, InterruptedException {
+    private static synchronized Path buildIfStale(Path checkout) throws IOException, InterruptedException {
         String script = """
                 set -e; cd "$1"; output=target/debian-of-tests
                 if [ ! -e $output/done ] || [ -n "$(find scripts docker node/target/quorumgate-node-*.jar -newer $output/done)" ]; then
@@ -35,9 +35,9 @@ public final class DebianPackage {
                 fi
                 ls "$PWD/$output"/*.deb
                 """;
-        Shell.Result made = Shell.run(List.of("bash", "-c", script, "package", checkout.toString()), BUILDING_MAX);
-        assertThat(made.exitCode()).as(made.output()).isZero();
-        List<String> lines = made.output().lines().toList();
+        Shell.Result result = Shell.run(List.of("bash", "-c", script, "package", checkout.toString()), BUILD_TIMEOUT);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        List<String> lines = result.output().lines().toList();
         return Path.of(lines.get(lines.size() - 1));
     }
 }

@@ -38,7 +38,7 @@ public final class Guide {
     private static void read(Path document, Map<String, List<String>> commands) {
         String section = "";
         boolean isFenced = false;
-        StringBuilder open = new StringBuilder();
+        StringBuilder pendingCommand = new StringBuilder();
         try {
             for (String line : Files.readAllLines(document)) {
                 isFenced ^= line.startsWith("```");
@@ -48,10 +48,10 @@ public final class Guide {
                 if (line.startsWith("#")) {
                     section = line.replaceFirst("^#+ ", "");
                 } else if (line.startsWith(INDENT)) {
-                    if (append(line.substring(INDENT.length()), open)) {
+                    if (appendLine(line.substring(INDENT.length()), pendingCommand)) {
                         commands.computeIfAbsent(section, each -> new ArrayList<>())
-                                .add(open.toString());
-                        open.setLength(0);
+                                .add(pendingCommand.toString());
+                        pendingCommand.setLength(0);
                     }
                 }
             }
@@ -61,7 +61,7 @@ public final class Guide {
     }
 
     /** Appends a line to a command, and returns true if the command is now complete. */
-    private static boolean append(String line, StringBuilder command) {
+    private static boolean appendLine(String line, StringBuilder command) {
         if (command.indexOf(HERE_DOCUMENT) >= 0) {
             command.append('\n').append(line);
             return line.equals("END");
@@ -73,14 +73,14 @@ public final class Guide {
     }
 
     /** Returns the text after a heading of a page in {@code docs}. */
-    public static String textAfter(String page, String heading) throws IOException {
+    public static String readTextAfter(String page, String heading) throws IOException {
         return Files.readString(Build.root().resolve("docs").resolve(page))
                 .split("# " + Pattern.quote(heading) + "\n", 2)[1];
     }
 
     /** Returns the first fenced code block in the given language after a heading. */
-    public static String block(String page, String heading, String language) throws IOException {
-        return textAfter(page, heading).split("```" + language + "\n", 2)[1].split("```", 2)[0];
+    public static String readCodeBlock(String page, String heading, String language) throws IOException {
+        return readTextAfter(page, heading).split("```" + language + "\n", 2)[1].split("```", 2)[0];
     }
 
     /** Returns the headings of the sections that contain commands, in document order. */

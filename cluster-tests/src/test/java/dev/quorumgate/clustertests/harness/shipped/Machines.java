@@ -10,9 +10,9 @@ import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Waiting;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
-import dev.quorumgate.clustertests.harness.programs.Fetched;
+import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -39,14 +39,14 @@ public final class Machines {
     private static final List<String> HOSTS = List.of("host1", "host2", "host3", "host4", "host5");
     private static final String SCRIPT =
             Build.root().resolve("cluster-tests/src/test/systemd/machine").toString();
-    private static final Duration IMAGE_MAX = Duration.ofMinutes(15);
+    private static final Duration IMAGE_BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     private final TestRun run;
     private final NamespaceNetwork network;
     private final Map<String, NodeProcess> running = new HashMap<>();
     private final Map<String, NodeLog> journals = new HashMap<>();
     private String gatewayAddress = "";
-    private int processes;
+    private int processCount;
 
     private Machines(TestRun run, NamespaceNetwork network) {
         this.run = run;
@@ -56,16 +56,16 @@ public final class Machines {
     /** Creates machines that exist until the test ends. Skips the test if the host cannot run them. */
     public static Machines create(TestRun run) throws IOException, InterruptedException {
         Machines machines = new Machines(run, NamespaceNetwork.create(run));
-        Shell.Result image = Shell.run(List.of(SCRIPT, "image"), IMAGE_MAX);
-        Fetched.require(image.succeeded(), "there is no Debian with systemd: " + image.output());
-        for (String name : names()) {
-            machines.network.join(name);
+        Shell.Result image = Shell.run(List.of(SCRIPT, "image"), IMAGE_BUILD_TIMEOUT);
+        Prerequisites.require(image.succeeded(), "there is no Debian with systemd: " + image.output());
+        for (String name : hostNames()) {
+            machines.network.addNode(name);
         }
         machines.gatewayAddress = machines.address(BALANCER);
         return machines;
     }
 
-    private static List<String> names() {
+    private static List<String> hostNames() {
         return Stream.concat(Stream.of(OPERATOR, BALANCER, SECOND_BALANCER), HOSTS.stream())
                 .toList();
     }
@@ -77,16 +77,16 @@ public final class Machines {
     public Shell.Result run(String host, String line) throws IOException, InterruptedException {
         boot(host);
         if (line.startsWith("export ")) {
-            return Shell.run(as("alice", host, "cat >> .exports"), Map.of(), line + "\n");
+            return Shell.run(buildCommandAs("alice", host, "cat >> .exports"), Map.of(), line + "\n");
         }
-        return Shell.run(typed(host, line));
+        return Shell.run(buildShellCommand(host, line));
     }
 
     /**
      * Runs a shell command, asserts that it succeeds, and returns its output. Logs the command and the output to the
      * {@code transcript} file in the log directory.
      */
-    public String require(String host, String line) throws IOException, InterruptedException {
+    public String runChecked(String host, String line) throws IOException, InterruptedException {
         Shell.Result result = run(host, line);
         run.log("transcript", host + "$ " + line + "\n" + result.output());
         assertThat(result.exitCode())
@@ -97,15 +97,15 @@ public final class Machines {
 
     /** Starts a long-running shell command, without waiting for it to exit. */
     public NodeProcess start(String host, String line) throws IOException {
-        return started(host + "-terminal", typed(host, "exec " + line));
+        return startProcess(host + "-terminal", buildShellCommand(host, "exec " + line));
     }
 
     /** Copies a file to the home directory of the user alice. */
     public void upload(Path file, String host) throws IOException, InterruptedException {
         boot(host);
         List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" < \"$0\"", file.toString()));
-        command.addAll(as("alice", host, "cat > " + file.getFileName()));
-        Shell.require(command);
+        command.addAll(buildCommandAs("alice", host, "cat > " + file.getFileName()));
+        Shell.runChecked(command);
     }
 
     /**
@@ -113,33 +113,33 @@ public final class Machines {
      * network.
      */
     public void boot(String... hosts) throws IOException, InterruptedException {
-        List<String> off =
+        List<String> stoppedHosts =
                 Stream.of(hosts).filter(host -> !running.containsKey(host)).toList();
-        for (String host : off) {
+        for (String host : stoppedHosts) {
             NodeProcess machine =
-                    started(host + "-console", List.of(SCRIPT, "boot", directory(host), network.namespace(host)));
+                    startProcess(host + "-console", List.of(SCRIPT, "boot", directory(host), network.namespace(host)));
             running.put(host, machine);
-            run.atEnd(machine::stop); // unlike a kill, removes the cgroup
+            run.addCleanup(machine::stop); // unlike a kill, removes the cgroup
         }
-        for (String host : off) {
-            Waiting.until(
+        for (String host : stoppedHosts) {
+            Await.until(
                     host + " has booted",
-                    () -> Shell.run(as("root", host, "systemctl is-system-running --wait"))
+                    () -> Shell.run(buildCommandAs("root", host, "systemctl is-system-running --wait"))
                             .succeeded());
             writeHostsFile(host);
-            Shell.require(as("alice", host, "echo export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + " > .exports"));
-            beginLog(host);
+            Shell.runChecked(buildCommandAs("alice", host, "echo export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + " > .exports"));
+            restartLogCapture(host);
         }
     }
 
     /** Starts a new capture of a machine's journal, so that {@link #logs} omits earlier lines. */
-    public void beginLog(String host) throws IOException {
+    public void restartLogCapture(String host) throws IOException {
         String follow = "exec journalctl -f -n 0 -o cat -u quorumgate -u keepalived";
-        journals.put(host, started(host, as("root", host, follow)).log());
+        journals.put(host, startProcess(host, buildCommandAs("root", host, follow)).log());
     }
 
     /** Powers off a machine and deletes its disk. The next use boots a fresh Debian installation. */
-    public void lose(String host) throws InterruptedException {
+    public void destroy(String host) throws InterruptedException {
         Objects.requireNonNull(running.remove(host)).stop();
         journals.remove(host);
         Directories.delete(Path.of(directory(host)));
@@ -155,7 +155,7 @@ public final class Machines {
     }
 
     /** Returns a plain HTTP client for port 9091 of a machine. */
-    public Gateway plain(String host) {
+    public Gateway plainHttpClient(String host) {
         return new Gateway(network.address(host).httpUri());
     }
 
@@ -163,26 +163,26 @@ public final class Machines {
      * Returns an HTTPS client for port 9091 of a machine or {@link #GATEWAY}, authenticated as the manual's
      * {@code batch} user.
      */
-    public Gateway gateway(String host) {
-        return client(host, "batch:BATCH_PASSWORD");
+    public Gateway pushClient(String host) {
+        return createClient(host, "batch:BATCH_PASSWORD");
     }
 
     /**
      * Returns an HTTPS client for port 9091 of a machine or {@link #GATEWAY}, authenticated as the manual's
      * {@code prometheus} user.
      */
-    public Gateway scraper(String host) {
-        return client(host, "prometheus:PROMETHEUS_PASSWORD");
+    public Gateway scrapeClient(String host) {
+        return createClient(host, "prometheus:PROMETHEUS_PASSWORD");
     }
 
-    private Gateway client(String host, String credentials) {
+    private Gateway createClient(String host, String credentials) {
         String address = host.equals(GATEWAY) ? gatewayAddress : address(host);
-        return Gateway.secured(URI.create("https://" + address + ":9091"), credentials);
+        return Gateway.withTlsAndAuth(URI.create("https://" + address + ":9091"), credentials);
     }
 
     public void awaitReady(String host) {
-        Gateway gateway = gateway(host);
-        Waiting.until(host + " is ready", gateway::isReady);
+        Gateway gateway = pushClient(host);
+        Await.until(host + " is ready", gateway::isReady);
     }
 
     /** Points the host name {@link #GATEWAY} at an unassigned IP address, and returns the address. */
@@ -195,11 +195,11 @@ public final class Machines {
     }
 
     /** Partitions a machine from the other listed machines, in both directions. */
-    public void isolate(String host, List<String> among) throws IOException, InterruptedException {
-        for (String other : among) {
+    public void isolate(String host, List<String> peers) throws IOException, InterruptedException {
+        for (String other : peers) {
             if (!other.equals(host)) {
-                network.cut(host, other);
-                network.cut(other, host);
+                network.cutLink(host, other);
+                network.cutLink(other, host);
             }
         }
     }
@@ -208,8 +208,8 @@ public final class Machines {
         network.heal();
     }
 
-    private NodeProcess started(String name, List<String> command) throws IOException {
-        NodeProcess process = run.process(name + "-" + processes++, command);
+    private NodeProcess startProcess(String name, List<String> command) throws IOException {
+        NodeProcess process = run.newProcess(name + "-" + processCount++, command);
         process.start();
         return process;
     }
@@ -218,11 +218,11 @@ public final class Machines {
         return run.directory("machines").resolve(host).toString();
     }
 
-    private List<String> typed(String host, String line) {
-        return as("alice", host, ". ./.exports; set -o pipefail\n" + line);
+    private List<String> buildShellCommand(String host, String line) {
+        return buildCommandAs("alice", host, ". ./.exports; set -o pipefail\n" + line);
     }
 
-    private List<String> as(String user, String host, String line) {
+    private List<String> buildCommandAs(String user, String host, String line) {
         return List.of(SCRIPT, "run", directory(host), user, line);
     }
 
@@ -232,10 +232,10 @@ public final class Machines {
      */
     private void writeHostsFile(String host) throws IOException, InterruptedException {
         StringBuilder file = new StringBuilder("127.0.0.1 localhost\n" + gatewayAddress + " " + GATEWAY + "\n");
-        for (String other : names()) {
+        for (String other : hostNames()) {
             file.append((other.equals(host) ? "127.0.1.1" : address(other)) + " " + other + "\n");
         }
         HOSTS.forEach(other -> file.append(address(other) + " " + other.replace("host", "new") + "\n"));
-        Shell.require(as("root", host, "echo '" + file + "' > /etc/hosts"));
+        Shell.runChecked(buildCommandAs("root", host, "echo '" + file + "' > /etc/hosts"));
     }
 }

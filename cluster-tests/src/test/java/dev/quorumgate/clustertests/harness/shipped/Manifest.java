@@ -31,15 +31,15 @@ public record Manifest(List<JsonObject> objects) {
 
     public static Manifest parse(String yaml) {
         List<JsonObject> objects = new ArrayList<>();
-        for (Object each : new Yaml().loadAll(yaml)) {
-            if (each != null) {
-                objects.add(GSON.toJsonTree(each).getAsJsonObject());
+        for (Object document : new Yaml().loadAll(yaml)) {
+            if (document != null) {
+                objects.add(GSON.toJsonTree(document).getAsJsonObject());
             }
         }
         return new Manifest(objects);
     }
 
-    public List<JsonObject> of(String... kinds) {
+    public List<JsonObject> objectsOfKind(String... kinds) {
         return objects.stream()
                 .filter(object -> List.of(kinds).contains(kind(object)))
                 .toList();
@@ -47,7 +47,7 @@ public record Manifest(List<JsonObject> objects) {
 
     /** Returns the StatefulSet, Deployment or DaemonSet with the given name. */
     public JsonObject workload(String name) {
-        return of("StatefulSet", "Deployment", "DaemonSet").stream()
+        return objectsOfKind("StatefulSet", "Deployment", "DaemonSet").stream()
                 .filter(object -> name(object).equals(name))
                 .findFirst()
                 .orElseThrow();
@@ -88,16 +88,16 @@ public record Manifest(List<JsonObject> objects) {
     }
 
     /** Returns the nested JSON object at the given key path. */
-    public static JsonObject at(JsonObject object, String... path) {
-        JsonObject part = object;
+    public static JsonObject objectAt(JsonObject object, String... path) {
+        JsonObject current = object;
         for (String key : path) {
-            part = part.getAsJsonObject(key);
+            current = current.getAsJsonObject(key);
         }
-        return part;
+        return current;
     }
 
-    public static JsonObject container(JsonObject workload) {
-        return at(workload, "spec", "template", "spec")
+    public static JsonObject firstContainer(JsonObject workload) {
+        return objectAt(workload, "spec", "template", "spec")
                 .getAsJsonArray("containers")
                 .get(0)
                 .getAsJsonObject();
@@ -105,7 +105,7 @@ public record Manifest(List<JsonObject> objects) {
 
     /** Returns the environment variables of a workload's first container that have a literal value. */
     public static Map<String, String> environment(JsonObject workload) {
-        return list(container(workload), "env").stream()
+        return objectList(firstContainer(workload), "env").stream()
                 .filter(each -> each.has("value"))
                 .collect(Collectors.toMap(
                         each -> each.get("name").getAsString(),
@@ -113,7 +113,7 @@ public record Manifest(List<JsonObject> objects) {
     }
 
     /** Returns the JSON objects in an array field, or an empty list if the field is absent. */
-    public static List<JsonObject> list(JsonObject parent, String key) {
+    public static List<JsonObject> objectList(JsonObject parent, String key) {
         return parent.has(key)
                 ? parent.getAsJsonArray(key).asList().stream()
                         .map(JsonElement::getAsJsonObject)
@@ -121,8 +121,8 @@ public record Manifest(List<JsonObject> objects) {
                 : List.of();
     }
 
-    public static boolean selects(JsonObject selector, JsonObject labels) {
-        Collection<Map.Entry<String, JsonElement>> wanted = selector.entrySet();
-        return wanted.stream().allMatch(each -> each.getValue().equals(labels.get(each.getKey())));
+    public static boolean selectorMatches(JsonObject selector, JsonObject labels) {
+        Collection<Map.Entry<String, JsonElement>> requiredLabels = selector.entrySet();
+        return requiredLabels.stream().allMatch(each -> each.getValue().equals(labels.get(each.getKey())));
     }
 }

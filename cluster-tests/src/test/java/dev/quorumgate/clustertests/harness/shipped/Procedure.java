@@ -16,40 +16,40 @@ import java.util.stream.Stream;
 public final class Procedure {
     private final Machines machines;
     private final String section;
-    private final Deque<String> left;
+    private final Deque<String> remaining;
 
     /** Reads a section of a page, such as {@code docs/clustering.md}. */
     public Procedure(Machines machines, String page, String section) {
         this.machines = machines;
         this.section = section;
-        this.left = new ArrayDeque<>(Guide.read(Build.root().resolve(page)).commands(section));
+        this.remaining = new ArrayDeque<>(Guide.read(Build.root().resolve(page)).commands(section));
     }
 
     /** Runs the next command, and returns its output. */
-    public String next(String host) throws IOException, InterruptedException {
-        return machines.require(host, take());
+    public String runNext(String host) throws IOException, InterruptedException {
+        return machines.runChecked(host, takeCommand());
     }
 
     /** Runs all remaining commands, and returns their output. */
-    public String rest(String host) throws IOException, InterruptedException {
+    public String runRemaining(String host) throws IOException, InterruptedException {
         StringBuilder output = new StringBuilder();
-        while (!left.isEmpty()) {
-            output.append(next(host));
+        while (!remaining.isEmpty()) {
+            output.append(runNext(host));
         }
         return output.toString();
     }
 
     /** Removes and returns the next command, so that the caller can run it in the background or on several machines. */
-    public String take() {
-        return left.remove();
+    public String takeCommand() {
+        return remaining.remove();
     }
 
     /** Removes and returns the next {@code count} commands. */
-    public List<String> take(int count) {
-        return Stream.generate(this::take).limit(count).toList();
+    public List<String> takeCommands(int count) {
+        return Stream.generate(this::takeCommand).limit(count).toList();
     }
 
-    public void end() {
-        assertThat(left).as("commands of '%s' that were not run", section).isEmpty();
+    public void assertAllCommandsRun() {
+        assertThat(remaining).as("commands of '%s' that were not run", section).isEmpty();
     }
 }

@@ -22,11 +22,11 @@ public final class BackupInspectCommand extends CliCommand {
 
     @Override
     protected ExitCode run() throws IOException {
-        Path file = BackupResolver.newest(path, this::say);
+        Path file = BackupResolver.resolve(path, this::printMessage);
         if (printsRules) {
             out().print(BackupFile.readGroups(file, group -> {}).rest().rules());
         } else {
-            show(BackupReport.of(file, BackupFile.inspect(file)));
+            printReport(BackupReport.of(file, BackupFile.inspect(file)));
         }
         return ExitCode.DONE;
     }

@@ -21,34 +21,34 @@ final class BackupReport {
     private BackupReport() {}
 
     /** Returns a report with the backup's metadata, size and checksum. */
-    static Report of(Path file, BackupFile.Facts facts) {
+    static Report of(Path file, BackupFile.Metadata facts) {
         BackupManifest manifest = facts.manifest();
         return new Report()
-                .fact("file", Cell.of(file.toString()))
-                .fact("index", Cell.of(manifest.position().index()))
-                .fact("term", Cell.of(manifest.position().term()))
-                .fact("groups", Cell.of(manifest.groups()))
-                .fact("series", Cell.of(StateView.pushedSeries(manifest.series(), manifest.groups())))
-                .fact("hash", Cell.hash(facts.hash()))
-                .fact("taken", Cell.time(manifest.taken(), Instant.now()))
-                .fact("cluster_id", Cell.of(manifest.clusterId()))
-                .fact("node", Cell.of(manifest.node()))
-                .fact("members", Cell.of(manifest.members(), String.join(", ", manifest.members())))
-                .fact("version", Cell.of(manifest.version()))
-                .fact("records", Cell.of(facts.records()))
-                .fact("bytes", "size", Cell.bytes(facts.bytes()))
-                .fact("sha256", Cell.of(facts.sha256()));
+                .addField("file", Cell.of(file.toString()))
+                .addField("index", Cell.of(manifest.position().index()))
+                .addField("term", Cell.of(manifest.position().term()))
+                .addField("groups", Cell.of(manifest.groups()))
+                .addField("series", Cell.of(StateView.pushedSeriesCount(manifest.series(), manifest.groups())))
+                .addField("hash", Cell.ofHash(facts.stateHash()))
+                .addField("taken", Cell.ofTime(manifest.takenAt(), Instant.now()))
+                .addField("cluster_id", Cell.of(manifest.clusterId()))
+                .addField("node", Cell.of(manifest.node()))
+                .addField("members", Cell.of(manifest.members(), String.join(", ", manifest.members())))
+                .addField("version", Cell.of(manifest.version()))
+                .addField("records", Cell.of(facts.records()))
+                .addField("bytes", "size", Cell.ofBytes(facts.bytes()))
+                .addField("sha256", Cell.of(facts.sha256()));
     }
 
     /**
      * Returns a warning if the restored rules name users, but the start flags lack {@code --web.config.file}. A backup
      * does not contain the web configuration.
      */
-    static Optional<String> neededUsers(BackupRestorer restore, List<String> startFlags) {
-        List<String> users = AccessUserCheck.of(restore.rules()).named();
+    static Optional<String> missingUsersWarning(BackupRestorer restorer, List<String> startFlags) {
+        List<String> users = AccessUserCheck.of(restorer.rules()).namedUsers();
         return users.isEmpty() || startFlags.stream().anyMatch(flag -> flag.startsWith("--web.config.file="))
                 ? Optional.empty()
-                : Optional.of("warning: the access rules name " + AccessUserCheck.quoted(users)
+                : Optional.of("warning: the access rules name " + AccessUserCheck.quoteNames(users)
                         + ", and a backup contains no passwords; add the --web.config.file of the old nodes to the"
                         + " start command, or clients get 403");
     }
@@ -57,13 +57,13 @@ final class BackupReport {
      * Returns a warning if the backup's cluster time is at least a minute in the future, which would freeze the time of
      * a restored cluster.
      */
-    static Optional<String> futureTimes(BackupFile.Facts facts) {
+    static Optional<String> futureTimeWarning(BackupFile.Metadata facts) {
         Duration ahead = Duration.between(
                 Instant.now(),
                 Instant.EPOCH.plusNanos(facts.manifest().position().timeNanos()));
         return ahead.toMinutes() < 1
                 ? Optional.empty()
-                : Optional.of("warning: the cluster time in this backup is " + Quantities.shortText(ahead)
+                : Optional.of("warning: the cluster time in this backup is " + Quantities.formatShortDuration(ahead)
                         + " ahead of this machine's clock; see 'quorumgate backup rewind --help'");
     }
 

@@ -32,50 +32,50 @@ public final class BackupResolver {
     private BackupResolver() {}
 
     /** A backup file and its manifest. */
-    public record Found(Path file, BackupManifest manifest) {}
+    public record FoundBackup(Path file, BackupManifest manifest) {}
 
     /** Returns the backups in a directory, newest first. Skips unreadable files with a warning. */
-    public static List<Found> in(Path directory, Consumer<String> warnings) throws IOException {
-        List<Found> found = new ArrayList<>();
+    public static List<FoundBackup> listBackups(Path directory, Consumer<String> warnings) throws IOException {
+        List<FoundBackup> backups = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.qgb")) {
             for (Path file : files) {
                 try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
-                    found.add(new Found(file, reader.manifest()));
+                    backups.add(new FoundBackup(file, reader.manifest()));
                 } catch (IOException e) {
                     warnings.accept("warning: skipped '" + file + "': " + FileFailure.describe(e));
                 }
             }
         }
-        Instant latest = Instant.now().plus(CLOCK_TOLERANCE);
-        found.sort(Comparator.comparing((Found each) -> each.manifest.taken().isBefore(latest))
-                .thenComparing(each -> each.manifest.taken())
+        Instant latestPlausible = Instant.now().plus(CLOCK_TOLERANCE);
+        backups.sort(Comparator.comparing((FoundBackup each) -> each.manifest.takenAt().isBefore(latestPlausible))
+                .thenComparing(each -> each.manifest.takenAt())
                 .reversed());
-        return found;
+        return backups;
     }
 
     /** Returns the path itself if it is a file, or the newest backup in it if it is a directory. */
-    static Path newest(Path path, Consumer<String> warnings) throws IOException {
+    static Path resolve(Path path, Consumer<String> warnings) throws IOException {
         if (!Files.isDirectory(path)) {
             BackupReport.requireFile(path);
             return path;
         }
-        List<Found> found = in(path, warnings);
-        if (found.isEmpty()) {
+        List<FoundBackup> backups = listBackups(path, warnings);
+        if (backups.isEmpty()) {
             throw new CliException(ExitCode.NOT_FOUND, "there is no backup in '" + path + "'");
         }
-        if (found.stream().map(each -> each.manifest.clusterId()).distinct().count() > 1) {
+        if (backups.stream().map(each -> each.manifest.clusterId()).distinct().count() > 1) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + path + "' has backups of several clusters, so specify a file" + newestOfEachCluster(found));
+                    "'" + path + "' has backups of several clusters, so specify a file" + describeNewestPerCluster(backups));
         }
-        return found.get(0).file;
+        return backups.get(0).file;
     }
 
     /** Returns a message suffix that names the newest backup of each cluster, on separate lines. */
-    public static String newestOfEachCluster(List<Found> newestFirst) {
-        Map<String, Path> newest = new LinkedHashMap<>();
-        newestFirst.forEach(each -> newest.putIfAbsent(each.manifest.clusterId(), each.file));
-        return newest.entrySet().stream()
+    public static String describeNewestPerCluster(List<FoundBackup> newestFirst) {
+        Map<String, Path> newestByCluster = new LinkedHashMap<>();
+        newestFirst.forEach(each -> newestByCluster.putIfAbsent(each.manifest.clusterId(), each.file));
+        return newestByCluster.entrySet().stream()
                 .map(each -> "\nthe newest backup of cluster " + each.getKey() + " is " + each.getValue())
                 .collect(Collectors.joining());
     }

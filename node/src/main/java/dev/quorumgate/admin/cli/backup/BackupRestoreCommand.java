@@ -41,7 +41,7 @@ public final class BackupRestoreCommand extends CliCommand {
     private Optional<String> node = Optional.empty();
 
     @Option(names = "--members", paramLabel = "LIST", description = MembersOption.DESCRIPTION)
-    private Optional<String> list = Optional.empty();
+    private Optional<String> memberList = Optional.empty();
 
     @Option(
             names = "--without-rules",
@@ -58,38 +58,38 @@ public final class BackupRestoreCommand extends CliCommand {
         RestoreTarget target = RestoreTarget.of(
                 storage,
                 node,
-                list,
-                LocalService.of(System.getenv(), Machine.LOCAL).map(LocalService::readMember),
-                this::usage);
+                memberList,
+                LocalService.of(System.getenv(), Machine.LOCAL).map(LocalService::readMemberSettings),
+                this::usageError);
         try {
-            BackupRestorer complete = target.members().isPresent()
-                    ? BackupRestorer.among(
+            BackupRestorer fullRestorer = target.members().isPresent()
+                    ? BackupRestorer.forClusterMember(
                             file,
                             target.storage(),
                             target.node(),
                             target.members().get())
-                    : BackupRestorer.alone(file, target.storage(), MembersOption.alone(target.node(), this::usage));
-            BackupRestorer restore = isWithoutRules ? complete.withoutRules() : complete;
-            restore.requireFree();
+                    : BackupRestorer.forStandaloneNode(file, target.storage(), MembersOption.loopbackMember(target.node(), this::usageError));
+            BackupRestorer restorer = isWithoutRules ? fullRestorer.withoutRules() : fullRestorer;
+            restorer.requireEmptyTarget();
             if (!isDryRun) {
-                target.createForService();
-                restore.run();
+                target.createServiceDirectory();
+                restorer.run();
             }
-            show(BackupReport.of(file, restore.facts())
-                    .fact("storage_path", Cell.of(target.storage().toString()))
-                    .fact("new_node", Cell.of(target.node()))
-                    .fact("new_members", Cell.of(restore.members().canonical()))
-                    .fact("new_cluster_id", Cell.of(restore.clusterId().toString()))
-                    .fact("start_command", Cell.of(target.startCommand(restore::startLine))));
-            BackupReport.futureTimes(restore.facts()).ifPresent(this::say);
-            BackupReport.neededUsers(restore, target.securityFlags())
-                    .ifPresent(warning -> say(warning + ". For a rehearsal, restore with --without-rules"));
+            printReport(BackupReport.of(file, restorer.backupMetadata())
+                    .addField("storage_path", Cell.of(target.storage().toString()))
+                    .addField("new_node", Cell.of(target.node()))
+                    .addField("new_members", Cell.of(restorer.members().toCanonicalString()))
+                    .addField("new_cluster_id", Cell.of(restorer.clusterId().toString()))
+                    .addField("start_command", Cell.of(target.startCommand(restorer::buildServeCommand))));
+            BackupReport.futureTimeWarning(restorer.backupMetadata()).ifPresent(this::printMessage);
+            BackupReport.missingUsersWarning(restorer, target.securityFlags())
+                    .ifPresent(warning -> printMessage(warning + ". For a rehearsal, restore with --without-rules"));
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }
-        target.serviceChanges()
-                .forEach(change -> say("warning: before the start, change the settings of the service: " + change));
-        say(isDryRun ? "nothing was created: this is a dry run" : "created '" + target.storage() + "'");
+        target.requiredServiceChanges()
+                .forEach(change -> printMessage("warning: before the start, change the settings of the service: " + change));
+        printMessage(isDryRun ? "nothing was created: this is a dry run" : "created '" + target.storage() + "'");
         return ExitCode.DONE;
     }
 }

@@ -40,15 +40,15 @@ public final class BackupRewindCommand extends CliCommand {
             throw new CliException(ExitCode.REFUSED, "'" + target + "' already exists; choose another name");
         }
         BackupRewind rewind = new BackupRewind(file, Instant.now());
-        Duration ahead = rewind.ahead();
+        Duration ahead = rewind.clusterTimeAhead();
         if (ahead.isZero()) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "'" + file
                             + "' has no future timestamps according to this machine's clock; there is nothing to rewind");
         }
-        show(BackupReport.of(target, BackupOutput.write(target, rewind::writeTo, BackupFile::verify))
-                .fact("rewound_seconds", "rewound by", Cell.of(ahead.toSeconds(), Quantities.shortText(ahead))));
+        printReport(BackupReport.of(target, BackupFileCreator.write(target, rewind::writeTo, BackupFile::verify))
+                .addField("rewound_seconds", "rewound by", Cell.of(ahead.toSeconds(), Quantities.formatShortDuration(ahead))));
         return ExitCode.DONE;
     }
 }

@@ -34,7 +34,7 @@ public final class BackupSaveCommand extends OnlineCommand {
     /**
      * The minimum timeout for the first chunk. The node must first apply all acknowledged pushes and take a snapshot.
      */
-    private static final Duration FIRST_PART = Duration.ofSeconds(45);
+    private static final Duration FIRST_CHUNK_TIMEOUT = Duration.ofSeconds(45);
 
     private static final Path STANDARD_OUTPUT = Path.of("-");
 
@@ -46,7 +46,7 @@ public final class BackupSaveCommand extends OnlineCommand {
             paramLabel = "NAME",
             defaultValue = "",
             description = "Take the backup from this member. Default: the node that the command connects to.")
-    private String from = "";
+    private String sourceMember = "";
 
     @Option(
             names = "--allow-stale",
@@ -63,18 +63,18 @@ public final class BackupSaveCommand extends OnlineCommand {
             converter = DurationConverter.class,
             description =
                     "Time limit for the whole backup. --timeout applies to each chunk after the first. Default: ${DEFAULT-VALUE}.")
-    private Duration total = Duration.ZERO;
+    private Duration totalTimeout = Duration.ZERO;
 
     @Override
     protected Duration maxWait() {
-        return total;
+        return totalTimeout;
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws IOException {
         if (file.equals(STANDARD_OUTPUT)) {
-            receive(endpoints, new FileOutputStream(FileDescriptor.out));
-            say("to check the result: quorumgate backup verify");
+            downloadBackup(endpoints, new FileOutputStream(FileDescriptor.out));
+            printMessage("to check the result: quorumgate backup verify");
             return ExitCode.DONE;
         }
         if (Files.exists(file) && !isOverwriting) {
@@ -82,24 +82,24 @@ public final class BackupSaveCommand extends OnlineCommand {
                     ExitCode.REFUSED,
                     "'" + file + "' already exists; choose another name, or replace it with --overwrite");
         }
-        long begun = System.nanoTime();
-        BackupFile.Facts facts = BackupOutput.write(file, out -> receive(endpoints, out), BackupFile::inspect);
-        show(BackupReport.of(file, facts).fact("millis", "time", Cell.millis((System.nanoTime() - begun) / 1_000_000)));
+        long startNanos = System.nanoTime();
+        BackupFile.Metadata facts = BackupFileCreator.write(file, out -> downloadBackup(endpoints, out), BackupFile::inspect);
+        printReport(BackupReport.of(file, facts).addField("millis", "time", Cell.ofMillis((System.nanoTime() - startNanos) / 1_000_000)));
         return ExitCode.DONE;
     }
 
-    private void receive(Endpoints endpoints, OutputStream out) throws IOException {
+    private void downloadBackup(Endpoints endpoints, OutputStream out) throws IOException {
         SaveBackupRequest request = SaveBackupRequest.newBuilder()
-                .setName(from)
+                .setName(sourceMember)
                 .setAllowStale(isStaleAllowed)
                 .build();
-        Duration first = timeout().compareTo(FIRST_PART) < 0 ? FIRST_PART : timeout();
-        try (IdleCallTimeout guard = IdleCallTimeout.of(first, timeout(), "no data arrived")) {
-            guard.run(() -> {
-                Iterator<BackupPart> parts = endpoints.stub().saveBackup(request);
-                while (parts.hasNext()) {
-                    parts.next().getBytes().writeTo(out);
-                    guard.progress();
+        Duration firstTimeout = timeout().compareTo(FIRST_CHUNK_TIMEOUT) < 0 ? FIRST_CHUNK_TIMEOUT : timeout();
+        try (IdleCallTimeout idleTimeout = IdleCallTimeout.start(firstTimeout, timeout(), "no data arrived")) {
+            idleTimeout.run(() -> {
+                Iterator<BackupPart> chunks = endpoints.stub().saveBackup(request);
+                while (chunks.hasNext()) {
+                    chunks.next().getBytes().writeTo(out);
+                    idleTimeout.recordProgress();
                 }
             });
         }

@@ -20,8 +20,8 @@ public final class BackupVerifyCommand extends CliCommand {
 
     @Override
     protected ExitCode run() throws IOException {
-        Path file = BackupResolver.newest(path, this::say);
-        show(BackupReport.of(file, BackupFile.verify(file)).fact("intact", Cell.of(true, "yes")));
+        Path file = BackupResolver.resolve(path, this::printMessage);
+        printReport(BackupReport.of(file, BackupFile.verify(file)).addField("intact", Cell.of(true, "yes")));
         return ExitCode.DONE;
     }
 }

@@ -21,14 +21,14 @@ final class MembersOption {
      * Parses a member list.
      *
      * @param node the name of a member that the list must contain
-     * @param error creates the exception for an invalid list
+     * @param usageError creates the exception for an invalid list
      */
-    static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> error) {
+    static InitialMembers parse(String text, String node, Function<String, ? extends RuntimeException> usageError) {
         List<String> problems = new ArrayList<>();
         InitialMembers members = MemberListParser.parse(text, problems::add)
-                .orElseThrow(() -> error.apply("--members: " + String.join("; ", problems)));
-        if (members.named(node).isEmpty()) {
-            throw error.apply(
+                .orElseThrow(() -> usageError.apply("--members: " + String.join("; ", problems)));
+        if (members.findByName(node).isEmpty()) {
+            throw usageError.apply(
                     "--members: '" + node + "' is not in '" + text + "'; --node must name a member of that list");
         }
         return members;
@@ -37,8 +37,8 @@ final class MembersOption {
     /**
      * Returns a member with the loopback address and default ports, like a node that is first started without flags.
      */
-    static Member alone(String node, Function<String, ? extends RuntimeException> error) {
-        String list = node + "=127.0.0.1:" + RAFT_PORT;
-        return parse(list, node, error).all().get(0);
+    static Member loopbackMember(String node, Function<String, ? extends RuntimeException> usageError) {
+        String memberList = node + "=127.0.0.1:" + RAFT_PORT;
+        return parse(memberList, node, usageError).members().get(0);
     }
 }

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "The command fails while a majority of the old members is running."
         })
 public final class RecoverApplyCommand extends CliCommand {
-    private static final Set<String> ADDRESSES = Set.of(
+    private static final Set<String> ADDRESS_FLAGS = Set.of(
             "cluster.listen-address", "cluster.advertise-address", "admin.listen-address", "admin.advertise-address");
 
     @Parameters(
@@ -53,16 +53,16 @@ public final class RecoverApplyCommand extends CliCommand {
             names = "--node",
             paramLabel = "NAME",
             description = "The member that will use the new directory. Default: the owner of the best directory.")
-    private Optional<String> name = Optional.empty();
+    private Optional<String> nodeName = Optional.empty();
 
     @Option(
             names = "--members",
             paramLabel = "LIST",
             description = MembersOption.DESCRIPTION + " Default: only that member.")
-    private Optional<String> list = Optional.empty();
+    private Optional<String> memberList = Optional.empty();
 
     @Option(names = "--yes", description = "Confirm. Without this flag, nothing changes.")
-    private boolean isMeant;
+    private boolean isConfirmed;
 
     @Option(
             names = "--skip-failed",
@@ -77,35 +77,35 @@ public final class RecoverApplyCommand extends CliCommand {
 
     @Override
     protected ExitCode run() throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(directories)) {
-            RecoveryPlan plan = survivors.plan();
-            return run(plan, survivors.lastStart(plan.best()));
+        try (RecoverySources survivors = RecoverySources.lock(directories)) {
+            RecoveryPlan plan = survivors.createPlan();
+            return recover(plan, survivors.readLastCommandLine(plan.bestDirectory()));
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }
     }
 
-    private ExitCode run(RecoveryPlan plan, ServeCommandLine lastStart) throws IOException {
-        String best = plan.best().identity().node();
-        String node = name.orElse(best);
-        if (list.isEmpty() && !node.equals(best)) {
-            throw usage(
-                    "the best directory belongs to '" + best + "'; use --members to set the address of '" + node + "'");
+    private ExitCode recover(RecoveryPlan plan, ServeCommandLine lastStart) throws IOException {
+        String bestNode = plan.bestDirectory().identity().node();
+        String node = nodeName.orElse(bestNode);
+        if (memberList.isEmpty() && !node.equals(bestNode)) {
+            throw usageError(
+                    "the best directory belongs to '" + bestNode + "'; use --members to set the address of '" + node + "'");
         }
-        InitialMembers members = list.map(text -> MembersOption.parse(text, node, this::usage))
-                .orElseGet(() -> new InitialMembers(List.of(self(plan, node))));
+        InitialMembers members = memberList.map(text -> MembersOption.parse(text, node, this::usageError))
+                .orElseGet(() -> new InitialMembers(List.of(findOldVoter(plan, node))));
         Recovery recovery = new Recovery(plan, BuildInfo.load().version(), Instant.now());
-        recovery.requirePossible();
-        RunningVoters presence = voterCheck.of(plan);
-        requireSense(plan, presence);
-        ApplyFaults faults = plan.best().faults();
+        recovery.requireRecoverable();
+        RunningVoters runningVoters = voterCheck.probeVoters(plan);
+        requireSafeOrForced(plan, runningVoters);
+        ApplyFaults faults = plan.bestDirectory().faults();
         boolean lacksConsent = !faults.isEmpty() && !skipsFailed;
-        if (force.isDryRun() || !isMeant || lacksConsent) {
-            show(RecoveryReport.of(plan, presence)
-                    .fact("file", Cell.of(recovery.file().toString()))
-                    .fact("copy", Cell.of(recovery.copy().toString()))
-                    .fact("new_members", Cell.of(members.canonical())));
-            say(
+        if (force.isDryRun() || !isConfirmed || lacksConsent) {
+            printReport(RecoveryReport.of(plan, runningVoters)
+                    .addField("file", Cell.of(recovery.backupFile().toString()))
+                    .addField("copy", Cell.of(recovery.archivePath().toString()))
+                    .addField("new_members", Cell.of(members.toCanonicalString())));
+            printMessage(
                     force.isDryRun()
                             ? "nothing was changed: this is a dry run"
                             : "nothing was changed; to confirm, "
@@ -114,27 +114,27 @@ public final class RecoverApplyCommand extends CliCommand {
                                             : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
-        presence.responses().forEach(response -> say(response.voter().name() + " " + response.text()));
-        boolean alone =
-                list.isEmpty() && plan.best().identity().initialMembers().isEmpty();
-        Recovery.Done done = recovery.apply((file, storage) -> alone
-                ? BackupRestorer.alone(file, storage, members.all().get(0))
-                : BackupRestorer.among(file, storage, node, members).ofTheOnlySurvivor());
-        ServeCommandLine start = done.restore()
-                .startLine(before(plan, lastStart, members.named(node).orElseThrow()));
-        Report report = BackupReport.of(done.file(), done.restore().facts())
-                .fact("copy", Cell.of(done.copy().toString()))
-                .fact("storage_path", Cell.of(done.restore().storage().toString()))
-                .fact("new_cluster_id", Cell.of(done.restore().clusterId().toString()))
-                .fact("start_command", Cell.of(start.toString()));
-        addCommandsForTheOthers(report, done.restore());
-        RecoveryReport.addSkipped(report, faults);
-        show(report);
+        runningVoters.responses().forEach(response -> printMessage(response.voter().name() + " " + response.describe()));
+        boolean isSingleNode =
+                memberList.isEmpty() && plan.bestDirectory().identity().initialMembers().isEmpty();
+        Recovery.Result result = recovery.apply((file, storage) -> isSingleNode
+                ? BackupRestorer.forStandaloneNode(file, storage, members.members().get(0))
+                : BackupRestorer.forClusterMember(file, storage, node, members).asSoleSurvivor());
+        ServeCommandLine startCommand = result.restorer()
+                .buildServeCommand(reusableFlags(plan, lastStart, members.findByName(node).orElseThrow()));
+        Report report = BackupReport.of(result.backupFile(), result.restorer().backupMetadata())
+                .addField("copy", Cell.of(result.archivePath().toString()))
+                .addField("storage_path", Cell.of(result.restorer().storagePath().toString()))
+                .addField("new_cluster_id", Cell.of(result.restorer().clusterId().toString()))
+                .addField("start_command", Cell.of(startCommand.toString()));
+        addPeerRestoreCommands(report, result.restorer());
+        RecoveryReport.addSkippedCommands(report, faults);
+        printReport(report);
         if (!faults.isEmpty()) {
-            say("the listed commands were skipped. The same request can stop the new cluster,"
+            printMessage("the listed commands were skipped. The same request can stop the new cluster,"
                     + " so stop the client that sent it before you start the nodes");
         }
-        BackupReport.neededUsers(done.restore(), start.flags()).ifPresent(this::say);
+        BackupReport.missingUsersWarning(result.restorer(), startCommand.flags()).ifPresent(this::printMessage);
         return ExitCode.DONE;
     }
 
@@ -142,33 +142,33 @@ public final class RecoverApplyCommand extends CliCommand {
      * Rejects an unnecessary or unsafe recovery, unless {@code --force} is given. Recovery is a last resort, because
      * the new cluster excludes the members of the old cluster.
      */
-    private void requireSense(RecoveryPlan plan, RunningVoters presence) throws RefusedForSafetyException {
-        String clusterId = plan.best().identity().clusterId();
+    private void requireSafeOrForced(RecoveryPlan plan, RunningVoters runningVoters) throws RefusedForSafetyException {
+        String clusterId = plan.bestDirectory().identity().clusterId();
         if (force.clusterId().equals(clusterId)) {
             return;
         }
         if (!force.clusterId().isEmpty()) {
-            throw usage("--force: '" + force.clusterId() + "' is not the id of this cluster");
+            throw usageError("--force: '" + force.clusterId() + "' is not the id of this cluster");
         }
-        String anyway = "; --force " + clusterId + " creates a new cluster anyway";
-        if (plan.isMajorityHere()) {
+        String forceHint = "; --force " + clusterId + " creates a new cluster anyway";
+        if (plan.hasStartableQuorum()) {
             throw new RefusedForSafetyException(
                     "these directories belong to a majority of the voters; start these nodes again, so that nothing is lost"
-                            + anyway);
+                            + forceHint);
         }
-        Optional<String> objection = presence.objection(plan);
+        Optional<String> objection = runningVoters.findReasonNotToRecover(plan);
         if (objection.isPresent()) {
-            throw new RefusedForSafetyException(objection.get() + anyway);
+            throw new RefusedForSafetyException(objection.get() + forceHint);
         }
-        Optional<String> remaining = plan.best().faults().remaining();
-        if (remaining.isPresent()) {
+        Optional<String> remainingError = plan.bestDirectory().faults().remainingError();
+        if (remainingError.isPresent()) {
             throw new RefusedForSafetyException(
-                    plan.best().faults().first() + ". " + RecoveryReport.stopsAgain(remaining.get()) + anyway);
+                    plan.bestDirectory().faults().describeFirstFault() + ". " + RecoveryReport.describeRemainingError(remainingError.get()) + forceHint);
         }
-        if (!plan.best().damage().isEmpty()) {
+        if (!plan.bestDirectory().problems().isEmpty()) {
             throw new RefusedForSafetyException("the best directory is incomplete: "
-                    + String.join("; ", plan.best().damage())
-                    + ". Look for another copy of it, or use another member's directory" + anyway);
+                    + String.join("; ", plan.bestDirectory().problems())
+                    + ". Look for another copy of it, or use another member's directory" + forceHint);
         }
     }
 
@@ -176,39 +176,39 @@ public final class RecoverApplyCommand extends CliCommand {
      * Returns the flags of the last startup that still apply. No flags apply to a different member, and the address
      * flags do not apply to a member whose address changes.
      */
-    private static ServeCommandLine before(RecoveryPlan plan, ServeCommandLine lastStart, Member node) {
-        boolean isWhereItWas = plan.configuration().voters().stream()
+    private static ServeCommandLine reusableFlags(RecoveryPlan plan, ServeCommandLine lastStart, Member node) {
+        boolean hasSameAddress = plan.configuration().voters().stream()
                 .anyMatch(voter -> voter.toString().equals(node.toString()));
-        if (!plan.best().identity().node().equals(node.name())) {
+        if (!plan.bestDirectory().identity().node().equals(node.name())) {
             return new ServeCommandLine(List.of());
         }
         if (lastStart.flags().isEmpty()) { // older versions do not store the flags
             return lastStart
-                    .with("cluster.listen-address", node.raftAddress())
-                    .with("admin.listen-address", node.adminAddress());
+                    .withFlag("cluster.listen-address", node.raftAddress())
+                    .withFlag("admin.listen-address", node.adminAddress());
         }
-        return isWhereItWas ? lastStart : lastStart.without(ADDRESSES);
+        return hasSameAddress ? lastStart : lastStart.withoutFlags(ADDRESS_FLAGS);
     }
 
     /** Returns the named voter, with the addresses that it had in the old cluster. */
-    private Member self(RecoveryPlan plan, String node) {
-        String list = plan.configuration().voters().stream()
+    private Member findOldVoter(RecoveryPlan plan, String node) {
+        String memberSpec = plan.configuration().voters().stream()
                 .filter(voter -> voter.name().equals(node))
                 .map(Member::toString)
                 .findFirst()
                 .orElseThrow(
-                        () -> usage("the directories do not contain the address of '" + node + "'; use --members"));
-        return MembersOption.parse(list, node, this::usage).all().get(0);
+                        () -> usageError("the directories do not contain the address of '" + node + "'; use --members"));
+        return MembersOption.parse(memberSpec, node, this::usageError).members().get(0);
     }
 
-    private static void addCommandsForTheOthers(Report report, BackupRestorer restore) {
+    private static void addPeerRestoreCommands(Report report, BackupRestorer restorer) {
         Report.Section commands =
-                report.section("restore_commands").column("node").column("command");
-        for (Member member : restore.members().except(restore.node())) {
-            commands.row(
+                report.addSection("restore_commands").addColumn("node").addColumn("command");
+        for (Member member : restorer.members().membersExcept(restorer.nodeName())) {
+            commands.addRow(
                     Cell.of(member.name()),
                     Cell.of("quorumgate backup restore FILE --storage.path=DIR --node=" + member.name() + " --members="
-                            + restore.members().canonical()));
+                            + restorer.members().toCanonicalString()));
         }
     }
 }

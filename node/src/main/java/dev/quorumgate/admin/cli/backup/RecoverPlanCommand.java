@@ -38,18 +38,18 @@ public final class RecoverPlanCommand extends CliCommand {
 
     @Override
     protected ExitCode run() throws IOException {
-        try (RecoverySources survivors = RecoverySources.take(directories)) {
-            RecoveryPlan plan = survivors.plan();
-            RunningVoters presence = voterCheck.of(plan);
-            show(RecoveryReport.of(plan, presence));
-            if (plan.isMajorityHere()) {
-                say(
+        try (RecoverySources survivors = RecoverySources.lock(directories)) {
+            RecoveryPlan plan = survivors.createPlan();
+            RunningVoters runningVoters = voterCheck.probeVoters(plan);
+            printReport(RecoveryReport.of(plan, runningVoters));
+            if (plan.hasStartableQuorum()) {
+                printMessage(
                         "these directories belong to a majority of the voters; start these nodes again instead of recovering");
             }
-            if (!plan.best().faults().isEmpty()) {
-                say(RecoveryReport.advice(plan.best().faults()));
+            if (!plan.bestDirectory().faults().isEmpty()) {
+                printMessage(RecoveryReport.adviceForFaults(plan.bestDirectory().faults()));
             }
-            presence.objection(plan).ifPresent(this::say);
+            runningVoters.findReasonNotToRecover(plan).ifPresent(this::printMessage);
             return ExitCode.DONE;
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));

@@ -13,101 +13,101 @@ import java.util.List;
 
 /** Formats a recovery plan for the {@code recover} commands. */
 final class RecoveryReport {
-    private static final String MANUAL = "see 'An entry cannot be applied' in docs/operating/recovery.md";
+    private static final String MANUAL_REFERENCE = "see 'An entry cannot be applied' in docs/operating/recovery.md";
 
     private RecoveryReport() {}
 
-    static Report of(RecoveryPlan plan, RunningVoters presence) {
-        DirectorySummary best = plan.best();
+    static Report of(RecoveryPlan plan, RunningVoters runningVoters) {
+        DirectorySummary best = plan.bestDirectory();
         Report report = new Report()
-                .fact("cluster_id", Cell.of(best.identity().clusterId()))
-                .fact("best", Cell.of(best.directory().toString()))
-                .fact("node", Cell.of(best.identity().node()))
-                .fact("index", Cell.of(plan.last().index()))
-                .fact("term", Cell.of(plan.last().term()))
-                .fact("groups", Cell.of(best.contents().groups()))
-                .fact("series", Cell.of(best.contents().pushedSeries()))
-                .fact("hash", Cell.hash(best.contents().hash()))
-                .fact("voters", names(plan.configuration().voters()))
-                .fact("majority", Cell.of(plan.majority()))
-                .fact("voters_here", names(plan.intact()))
-                .fact("voters_missing", names(plan.missing()))
-                .fact("voters_answering", names(presence.answering()))
-                .fact("lost", Cell.of(plan.loss()));
-        Report.Section directories = report.section("folders")
-                .column("folder")
-                .column("node")
-                .number("last_term")
-                .number("last_index")
-                .number("snapshot_index", "SNAPSHOT")
-                .number("groups")
-                .number("series")
-                .column("hash")
-                .column("damage");
-        for (DirectorySummary survey : plan.surveys()) {
-            directories.row(
-                    Cell.of(survey.directory().toString()),
-                    Cell.of(survey.identity().node()),
-                    Cell.of(survey.last().term()),
-                    Cell.of(survey.last().index()),
-                    Cell.count(survey.snapshotIndex().orElse(-1)),
-                    Cell.of(survey.contents().groups()),
-                    Cell.of(survey.contents().pushedSeries()),
-                    Cell.hash(survey.contents().hash()),
-                    list(survey.damage(), "; "));
+                .addField("cluster_id", Cell.of(best.identity().clusterId()))
+                .addField("best", Cell.of(best.directory().toString()))
+                .addField("node", Cell.of(best.identity().node()))
+                .addField("index", Cell.of(plan.lastEntry().index()))
+                .addField("term", Cell.of(plan.lastEntry().term()))
+                .addField("groups", Cell.of(best.contents().groups()))
+                .addField("series", Cell.of(best.contents().pushedSeries()))
+                .addField("hash", Cell.ofHash(best.contents().hash()))
+                .addField("voters", memberNamesCell(plan.configuration().voters()))
+                .addField("majority", Cell.of(plan.quorumSize()))
+                .addField("voters_here", memberNamesCell(plan.intactVoters()))
+                .addField("voters_missing", memberNamesCell(plan.missingVoters()))
+                .addField("voters_answering", memberNamesCell(runningVoters.respondingVoters()))
+                .addField("lost", Cell.of(plan.describeDataLoss()));
+        Report.Section directories = report.addSection("folders")
+                .addColumn("folder")
+                .addColumn("node")
+                .addNumberColumn("last_term")
+                .addNumberColumn("last_index")
+                .addNumberColumn("snapshot_index", "SNAPSHOT")
+                .addNumberColumn("groups")
+                .addNumberColumn("series")
+                .addColumn("hash")
+                .addColumn("damage");
+        for (DirectorySummary summary : plan.summaries()) {
+            directories.addRow(
+                    Cell.of(summary.directory().toString()),
+                    Cell.of(summary.identity().node()),
+                    Cell.of(summary.lastEntry().term()),
+                    Cell.of(summary.lastEntry().index()),
+                    Cell.ofCount(summary.snapshotIndex().orElse(-1)),
+                    Cell.of(summary.contents().groups()),
+                    Cell.of(summary.contents().pushedSeries()),
+                    Cell.ofHash(summary.contents().hash()),
+                    listCell(summary.problems(), "; "));
         }
         Report.Section voters =
-                report.section("answers").column("voter").column("address").column("answer");
-        for (RunningVoters.Response response : presence.responses()) {
-            voters.row(
+                report.addSection("answers").addColumn("voter").addColumn("address").addColumn("answer");
+        for (RunningVoters.Response response : runningVoters.responses()) {
+            voters.addRow(
                     Cell.of(response.voter().name()),
                     Cell.of(response.voter().adminAddress()),
-                    Cell.of(response.text()));
+                    Cell.of(response.describe()));
         }
-        addSkipped(report, best.faults());
+        addSkippedCommands(report, best.faults());
         return report;
     }
 
-    static void addSkipped(Report report, ApplyFaults faults) {
-        Report.Section skipped = report.section("skipped")
-                .number("index", "SKIPPED IN ENTRY")
-                .column("time")
-                .column("kind")
-                .column("groups")
-                .column("source")
-                .column("users")
-                .column("error");
-        for (SkippedCommand each : faults.skipped()) {
-            skipped.row(
-                    Cell.of(each.index()),
-                    Cell.of(each.time().truncatedTo(ChronoUnit.MILLIS).toString()),
-                    Cell.of(each.kind()),
-                    list(each.groups(), " "),
-                    Cell.of(each.source()),
-                    list(each.users(), ", "),
-                    Cell.of(each.error()));
+    static void addSkippedCommands(Report report, ApplyFaults faults) {
+        Report.Section skipped = report.addSection("skipped")
+                .addNumberColumn("index", "SKIPPED IN ENTRY")
+                .addColumn("time")
+                .addColumn("kind")
+                .addColumn("groups")
+                .addColumn("source")
+                .addColumn("users")
+                .addColumn("error");
+        for (SkippedCommand command : faults.skipped()) {
+            skipped.addRow(
+                    Cell.of(command.index()),
+                    Cell.of(command.time().truncatedTo(ChronoUnit.MILLIS).toString()),
+                    Cell.of(command.kind()),
+                    listCell(command.groups(), " "),
+                    Cell.of(command.source()),
+                    listCell(command.users(), ", "),
+                    Cell.of(command.error()));
         }
-        faults.remaining().ifPresent(error -> report.fact("remaining_error", Cell.of(error)));
+        faults.remainingError().ifPresent(error -> report.addField("remaining_error", Cell.of(error)));
     }
 
     /** Returns advice for the operator when the Raft log contains commands that cannot be applied. */
-    static String advice(ApplyFaults faults) {
-        return faults.first() + ". "
-                + faults.remaining()
-                        .map(RecoveryReport::stopsAgain)
+    static String adviceForFaults(ApplyFaults faults) {
+        return faults.describeFirstFault() + ". "
+                + faults.remainingError()
+                        .map(RecoveryReport::describeRemainingError)
                         .orElse("To keep everything except the listed commands, run 'quorumgate recover apply' with"
-                                + " --skip-failed and --yes; " + MANUAL);
+                                + " --skip-failed and --yes; " + MANUAL_REFERENCE);
     }
 
-    static String stopsAgain(String error) {
-        return "A recovered cluster would stop again at its next entry: " + error + "; " + MANUAL;
+    static String describeRemainingError(String error) {
+        return "A recovered cluster would stop again at its next entry: " + error + "; " + MANUAL_REFERENCE;
     }
 
-    private static Cell names(List<Member> members) {
-        return list(members.stream().map(Member::name).toList(), ", ");
+    private static Cell memberNamesCell(List<Member> members) {
+        return listCell(members.stream().map(Member::name).toList(), ", ");
     }
 
-    private static Cell list(List<String> all, String separator) {
-        return Cell.of(all, all.isEmpty() ? "-" : String.join(separator, all));
+    private static Cell listCell(List<String> items, String separator) {
+        return Cell.of(items, items.isEmpty() ? "-" : String.join(separator, items));
     }
 }

@@ -28,33 +28,33 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
      * Resolves the target from the command's options. If the data directory belongs to the systemd service, the
      * service's settings are the defaults.
      *
-     * @param usage creates the exception for invalid options
+     * @param usageError creates the exception for invalid options
      */
     static RestoreTarget of(
             Optional<Path> path,
             Optional<String> name,
-            Optional<String> list,
+            Optional<String> memberList,
             Optional<MemberSettings> service,
-            Function<String, ? extends RuntimeException> usage) {
+            Function<String, ? extends RuntimeException> usageError) {
         Path storage = path.or(() -> service.map(MemberSettings::storage))
                 .orElseThrow(() ->
-                        usage.apply("--storage.path is required, because this machine has no quorumgate service"));
-        Optional<MemberSettings> owner = service.filter(each -> each.owns(storage));
+                        usageError.apply("--storage.path is required, because this machine has no quorumgate service"));
+        Optional<MemberSettings> owner = service.filter(each -> each.isDataDirectory(storage));
         Optional<String> errors = owner.flatMap(MemberSettings::errors);
-        if (errors.isPresent() && (path.isEmpty() || list.isEmpty())) {
-            throw usage.apply("correct the settings of the service, or pass --storage.path, --node and --members: "
+        if (errors.isPresent() && (path.isEmpty() || memberList.isEmpty())) {
+            throw usageError.apply("correct the settings of the service, or pass --storage.path, --node and --members: "
                     + errors.get());
         }
-        Optional<String> members = list.or(() -> owner.flatMap(MemberSettings::initialMembers));
-        if (members.isEmpty() && owner.filter(MemberSettings::joins).isPresent()) {
-            throw usage.apply(
+        Optional<String> members = memberList.or(() -> owner.flatMap(MemberSettings::initialMembers));
+        if (members.isEmpty() && owner.filter(MemberSettings::hasJoinFlag).isPresent()) {
+            throw usageError.apply(
                     "--members is required, because the service is a member of a cluster, but has no --cluster.initial-members");
         }
         String node = name.or(() -> owner.map(MemberSettings::name)
-                        .filter(own -> list.isEmpty()
-                                || parsed(list).flatMap(all -> all.named(own)).isPresent()))
+                        .filter(serviceNode -> memberList.isEmpty()
+                                || tryParseMembers(memberList).flatMap(listed -> listed.findByName(serviceNode)).isPresent()))
                 .orElse(DEFAULT_NODE);
-        return new RestoreTarget(storage, node, members.map(text -> MembersOption.parse(text, node, usage)), service);
+        return new RestoreTarget(storage, node, members.map(text -> MembersOption.parse(text, node, usageError)), service);
     }
 
     /**
@@ -62,7 +62,7 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
      * serves the same data, so it inherits the service's security flags.
      */
     String startCommand(UnaryOperator<ServeCommandLine> withMembership) {
-        return owner().isPresent()
+        return owningService().isPresent()
                 ? "sudo systemctl start quorumgate"
                 : withMembership.apply(new ServeCommandLine(securityFlags())).toString();
     }
@@ -72,8 +72,8 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
      * user. Restored files inherit the directory's owner, and the unit corrects ownership only in its default
      * directory.
      */
-    void createForService() throws IOException {
-        if (owner().isEmpty()
+    void createServiceDirectory() throws IOException {
+        if (owningService().isEmpty()
                 || !Files.getOwner(Files.createDirectories(storage)).getName().equals("root")) {
             return;
         }
@@ -91,19 +91,19 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
      * Returns the changes that the operator must make to the systemd service's settings before it can start with the
      * restored data.
      */
-    List<String> serviceChanges() {
+    List<String> requiredServiceChanges() {
         List<String> changes = new ArrayList<>();
         service.flatMap(MemberSettings::errors).ifPresent(errors -> changes.add("correct " + errors));
-        owner().ifPresent(own -> {
-            if (!own.name().equals(node)) {
+        owningService().ifPresent(settings -> {
+            if (!settings.name().equals(node)) {
                 changes.add("set --cluster.node-id=" + node);
             }
-            members.map(InitialMembers::canonical)
-                    .filter(list -> !parsed(own.initialMembers())
-                            .map(InitialMembers::canonical)
-                            .equals(Optional.of(list)))
-                    .ifPresent(list -> changes.add("set --cluster.initial-members=" + list));
-            if (own.joins()) {
+            members.map(InitialMembers::toCanonicalString)
+                    .filter(memberList -> !tryParseMembers(settings.initialMembers())
+                            .map(InitialMembers::toCanonicalString)
+                            .equals(Optional.of(memberList)))
+                    .ifPresent(memberList -> changes.add("set --cluster.initial-members=" + memberList));
+            if (settings.hasJoinFlag()) {
                 changes.add("remove --cluster.join");
             }
         });
@@ -114,11 +114,11 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
         return service.map(MemberSettings::securityFlags).orElse(List.of());
     }
 
-    private Optional<MemberSettings> owner() {
-        return service.filter(each -> each.owns(storage));
+    private Optional<MemberSettings> owningService() {
+        return service.filter(each -> each.isDataDirectory(storage));
     }
 
-    private static Optional<InitialMembers> parsed(Optional<String> list) {
-        return list.flatMap(text -> MemberListParser.parse(text, problem -> {}));
+    private static Optional<InitialMembers> tryParseMembers(Optional<String> memberList) {
+        return memberList.flatMap(text -> MemberListParser.parse(text, problem -> {}));
     }
 }

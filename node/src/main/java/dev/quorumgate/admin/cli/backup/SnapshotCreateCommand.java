@@ -21,30 +21,30 @@ public final class SnapshotCreateCommand extends OnlineCommand {
             arity = "0..1",
             defaultValue = "",
             description = "Only this member. Default: all members.")
-    private String name = "";
+    private String memberName = "";
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         CreateSnapshotReply reply = endpoints
                 .stub()
-                .createSnapshot(CreateSnapshotRequest.newBuilder().setName(name).build());
+                .createSnapshot(CreateSnapshotRequest.newBuilder().setName(memberName).build());
         Report report = new Report();
-        Report.Section snapshots = report.section("snapshots")
-                .column("name")
-                .number("index")
-                .number("millis", "TIME")
-                .column("problem");
+        Report.Section snapshots = report.addSection("snapshots")
+                .addColumn("name")
+                .addNumberColumn("index")
+                .addNumberColumn("millis", "TIME")
+                .addColumn("problem");
         boolean allDone = true;
-        for (CreateSnapshotReply.Snapshot each : reply.getSnapshotsList()) {
-            boolean isDone = each.getProblem().isEmpty();
+        for (CreateSnapshotReply.Snapshot snapshot : reply.getSnapshotsList()) {
+            boolean isDone = snapshot.getProblem().isEmpty();
             allDone &= isDone;
-            snapshots.row(
-                    Cell.of(each.getName()),
-                    Cell.count(each.getIndex()),
-                    Cell.millis(isDone ? each.getMillis() : -1),
-                    Cell.of(each.getProblem()));
+            snapshots.addRow(
+                    Cell.of(snapshot.getName()),
+                    Cell.ofCount(snapshot.getIndex()),
+                    Cell.ofMillis(isDone ? snapshot.getMillis() : -1),
+                    Cell.of(snapshot.getProblem()));
         }
-        show(report);
+        printReport(report);
         return allDone ? ExitCode.DONE : ExitCode.FAILED;
     }
 }

@@ -36,10 +36,10 @@ import picocli.CommandLine.Spec;
         usageHelpWidth = 120)
 public abstract class CliCommand implements Callable<Integer> {
     /** The output format names, for shell completion. */
-    static final class Formats extends ArrayList<String> {
+    static final class FormatNames extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
-        Formats() {
+        FormatNames() {
             super(List.of("table", "json", "yaml"));
         }
     }
@@ -51,13 +51,13 @@ public abstract class CliCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             defaultValue = "table",
-            completionCandidates = Formats.class,
+            completionCandidates = FormatNames.class,
             description = "Output format: table, json or yaml. Default: ${DEFAULT-VALUE}.",
             order = 100)
     private OutputFormat format = OutputFormat.TABLE;
 
     @Option(names = "--no-color", description = "Do not use colors in a terminal.", order = 101)
-    private boolean isPlain;
+    private boolean isColorDisabled;
 
     @Option(
             names = {"-h", "--help"},
@@ -65,7 +65,7 @@ public abstract class CliCommand implements Callable<Integer> {
             description = "Show this help.",
             order = 109)
     @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean isHelpWanted;
+    private boolean isHelpRequested;
 
     /** Runs the command. Errors are thrown as {@link CliException}. */
     protected abstract ExitCode run() throws Exception;
@@ -91,45 +91,45 @@ public abstract class CliCommand implements Callable<Integer> {
         return format;
     }
 
-    protected final void show(Report report) {
-        String text = format.write(report, !isPlain && Terminal.isColoured());
+    protected final void printReport(Report report) {
+        String text = format.write(report, !isColorDisabled && Terminal.supportsColor());
         out().print(text);
         out().flush();
         if (text.isEmpty()) {
-            say("there are none");
+            printMessage("there are none");
         }
     }
 
     /** Prints a message to stderr, with control characters escaped. */
-    protected final void say(String text) {
-        err().println(ControlCharacters.escape(text));
+    protected final void printMessage(String message) {
+        err().println(ControlCharacters.escape(message));
         err().flush();
     }
 
     /** Reads the text file that a flag specifies. A missing file is a usage error. */
-    protected final String read(String flag, Path file) throws IOException {
+    protected final String readTextFile(String flag, Path file) throws IOException {
         try {
             return UnicodeText.decode(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
-            throw usage(flag + ": there is no file '" + file + "'");
+            throw usageError(flag + ": there is no file '" + file + "'");
         }
     }
 
     /** Returns a TLS client context that trusts the CA certificates in the given PEM file. */
-    protected final SSLContext caCerts(String flag, Path file) throws IOException, GeneralSecurityException {
-        return CaCertificates.clientContext(certificates(flag, file));
+    protected final SSLContext loadTrustContext(String flag, Path file) throws IOException, GeneralSecurityException {
+        return CaCertificates.newClientContext(readCertificates(flag, file));
     }
 
-    protected final List<X509Certificate> certificates(String flag, Path file) throws IOException {
+    protected final List<X509Certificate> readCertificates(String flag, Path file) throws IOException {
         try {
-            return Pem.certificates(read(flag, file));
+            return Pem.parseCertificates(readTextFile(flag, file));
         } catch (InvalidPemException e) {
-            throw usage(flag + ": '" + file + "' " + e.getMessage());
+            throw usageError(flag + ": '" + file + "' " + e.getMessage());
         }
     }
 
     /** Returns an exception for a usage error that picocli does not detect. */
-    protected final CommandLine.ParameterException usage(String text) {
-        return new CommandLine.ParameterException(spec.commandLine(), text);
+    protected final CommandLine.ParameterException usageError(String message) {
+        return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 }

@@ -17,20 +17,20 @@ import java.util.stream.Stream;
 public final class CliMessages {
     private CliMessages() {}
 
-    public static Cell quorum(QuorumSafety safety) {
+    public static Cell quorumCell(QuorumSafety safety) {
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("voters", safety.getVoters());
         data.put("majority", safety.getMajority());
         data.put("sound_voters", safety.getSoundVoters());
         data.put("tolerance", safety.getTolerance());
-        return Cell.of(data, describe(safety)).in(mood(safety));
+        return Cell.of(data, describeQuorum(safety)).withStyle(quorumStyle(safety));
     }
 
-    static String describe(QuorumSafety safety) {
-        return model(safety).describe();
+    static String describeQuorum(QuorumSafety safety) {
+        return fromProto(safety).describe();
     }
 
-    public static dev.quorumgate.cluster.model.QuorumSafety model(QuorumSafety safety) {
+    public static dev.quorumgate.cluster.model.QuorumSafety fromProto(QuorumSafety safety) {
         return new dev.quorumgate.cluster.model.QuorumSafety(
                 safety.getVoters(),
                 safety.getMajority(),
@@ -39,19 +39,19 @@ public final class CliMessages {
                 safety.getTolerance());
     }
 
-    private static CellStyle mood(QuorumSafety safety) {
+    private static CellStyle quorumStyle(QuorumSafety safety) {
         if (safety.getTolerance() < 0) {
             return CellStyle.BAD;
         }
         return safety.getSoundVoters() < safety.getVoters() ? CellStyle.WARNING : CellStyle.GOOD;
     }
 
-    public static String word(Enum<?> constant) {
+    public static String lowerCaseName(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns a report cell that shows labels as a PromQL selector, such as {@code {job="a",zone="eu"}}. */
-    public static Cell group(List<Label> labels) {
+    public static Cell labelsCell(List<Label> labels) {
         Map<String, Object> data = new LinkedHashMap<>();
         labels.forEach(label -> data.put(label.getName(), label.getValue()));
         String text = labels.stream()
@@ -62,15 +62,15 @@ public final class CliMessages {
     }
 
     /** Returns a report cell for a Unix timestamp in nanoseconds, where 0 means never. */
-    public static Cell time(long nanos) {
-        return nanos == 0 ? Cell.nothing() : Cell.time(Instant.ofEpochSecond(0, nanos), Instant.now());
+    public static Cell timeCell(long nanos) {
+        return nanos == 0 ? Cell.empty() : Cell.ofTime(Instant.ofEpochSecond(0, nanos), Instant.now());
     }
 
-    public static String joined(String separator, String... parts) {
+    public static String joinNonEmpty(String separator, String... parts) {
         return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
     }
 
-    public static Optional<String> notRestorable(long groups) {
+    public static Optional<String> notRestorableWarning(long groups) {
         return groups == 0
                 ? Optional.empty()
                 : Optional.of(
@@ -78,7 +78,7 @@ public final class CliMessages {
                                 + " The trash accepts nothing while pushes are rejected for lack of disk space or memory");
     }
 
-    public static String groups(long count) {
+    public static String formatGroupCount(long count) {
         return count + (count == 1 ? " group" : " groups");
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
  */
 public abstract class ClusterCommand extends CliCommand {
     /** The additional timeout for an operation on many groups, which the cluster processes incrementally. */
-    protected static final Duration STEPS = Duration.ofMinutes(2);
+    protected static final Duration BULK_TIMEOUT = Duration.ofMinutes(2);
 
     @Option(
             names = "--endpoints",
@@ -49,7 +49,7 @@ public abstract class ClusterCommand extends CliCommand {
     private boolean isVerbose;
 
     /** A sequence of RPCs that share a connection and a timeout. */
-    protected interface Calls<T> {
+    protected interface RpcAction<T> {
         T run(Endpoints endpoints) throws Exception;
     }
 
@@ -66,16 +66,16 @@ public abstract class ClusterCommand extends CliCommand {
 
     /** Returns true if the failed call may still have taken effect. */
     protected static boolean isOutcomeUnknown(StatusRuntimeException failure) {
-        return ServerErrors.of(failure).exitCode() == ExitCode.UNKNOWN;
+        return ServerErrors.toCliException(failure).exitCode() == ExitCode.UNKNOWN;
     }
 
-    protected final <T> T withEndpoints(Calls<T> calls) throws Exception {
-        long begun = System.nanoTime();
-        Watchdog watchdog = Watchdog.after(maxWait(), err());
+    protected final <T> T withEndpoints(RpcAction<T> action) throws Exception {
+        long startNanos = System.nanoTime();
+        Watchdog watchdog = Watchdog.start(maxWait(), err());
         try (Endpoints connected = connect()) {
-            T result = calls.run(connected);
+            T result = action.run(connected);
             if (isVerbose) {
-                say("answered by " + connected.answering() + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");
+                printMessage("answered by " + connected.selectedAddress() + " in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
             }
             return result;
         } finally {
@@ -89,6 +89,6 @@ public abstract class ClusterCommand extends CliCommand {
                 ? LocalService.of(System.getenv(), Machine.LOCAL)
                 : Optional.empty();
         int localPort = service.map(LocalService::adminPort).orElse(Member.ADMIN_PORT);
-        return new Endpoints(endpoints, localPort, maxWait(), timeout, tls.tls(service));
+        return new Endpoints(endpoints, localPort, maxWait(), timeout, tls.loadTls(service));
     }
 }

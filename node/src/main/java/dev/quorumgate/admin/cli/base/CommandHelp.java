@@ -21,7 +21,7 @@ public final class CommandHelp extends Help {
      */
     private static final int SHARED_ORDER = 90;
 
-    private static final int NAMES_IN_A_LINE = 7;
+    private static final int NAMES_PER_LINE = 7;
 
     public CommandHelp(CommandSpec command, ColorScheme colours) {
         super(command, colours);
@@ -30,23 +30,23 @@ public final class CommandHelp extends Help {
     @Override
     protected Ansi.Text createDetailedSynopsisOptionsText(
             Collection<ArgSpec> done, Comparator<OptionSpec> order, boolean clustersSwitches) {
-        done.addAll(options(true));
+        done.addAll(visibleOptions(true));
         return super.createDetailedSynopsisOptionsText(done, order, clustersSwitches);
     }
 
     @Override
     public String optionListHeading(Object... parameters) {
-        return options(false).isEmpty() ? "" : super.optionListHeading(parameters);
+        return visibleOptions(false).isEmpty() ? "" : super.optionListHeading(parameters);
     }
 
     @Override
     public String optionList() {
-        StringBuilder text = new StringBuilder(optionListExcludingGroups(options(false)));
-        List<OptionSpec> shared = options(true);
+        StringBuilder text = new StringBuilder(optionListExcludingGroups(visibleOptions(false)));
+        List<OptionSpec> shared = visibleOptions(true);
         if (!shared.isEmpty()) {
             text.append("\nShared flags, which 'quorumgate help flags' describes:");
             for (int i = 0; i < shared.size(); i++) {
-                text.append(i % NAMES_IN_A_LINE == 0 ? "\n  " : "  ")
+                text.append(i % NAMES_PER_LINE == 0 ? "\n  " : "  ")
                         .append(String.join("/", shared.get(i).names()));
             }
             text.append('\n');
@@ -56,10 +56,10 @@ public final class CommandHelp extends Help {
 
     /** Returns the help text for the flags that most commands share. */
     public String sharedOptionList() {
-        return optionListExcludingGroups(options(true));
+        return optionListExcludingGroups(visibleOptions(true));
     }
 
-    private List<OptionSpec> options(boolean areShared) {
+    private List<OptionSpec> visibleOptions(boolean areShared) {
         return commandSpec().options().stream()
                 .filter(option -> !option.hidden() && areShared == (option.order() >= SHARED_ORDER))
                 .sorted(Comparator.comparingInt(OptionSpec::order))

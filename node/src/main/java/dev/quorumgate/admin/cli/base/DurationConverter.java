@@ -9,19 +9,19 @@ import picocli.CommandLine.TypeConversionException;
 public final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        return read(text, Duration.ofDays(1), "500ms, 15s or 1m30s, up to 24h");
+        return parse(text, Duration.ofDays(1), "500ms, 15s or 1m30s, up to 24h");
     }
 
     /** Parses a maximum age, such as the value of {@code --since}, of up to 3650 days. */
-    public static final class Age implements ITypeConverter<Duration> {
+    public static final class AgeConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            return read(text, Duration.ofDays(3650), "10m, 1h30m or 7d, up to 3650d");
+            return parse(text, Duration.ofDays(3650), "10m, 1h30m or 7d, up to 3650d");
         }
     }
 
-    private static Duration read(String text, Duration max, String expected) {
-        return Quantities.duration(text)
+    private static Duration parse(String text, Duration max, String expected) {
+        return Quantities.parseDuration(text)
                 .filter(each -> each.toMillis() > 0 && each.compareTo(max) <= 0)
                 .orElseThrow(() -> new TypeConversionException(
                         "expected a duration such as " + expected + ", got '" + text + "'"));

@@ -44,16 +44,16 @@ public final class Endpoints implements AutoCloseable {
     }
 
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SERVING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long READINESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final List<String> given;
+    private final List<String> configured;
     private final int localPort;
     private List<String> addresses;
     private final Optional<MutualTls> tls;
     private final long deadlineNanos;
-    private final Duration attempt;
+    private final Duration connectTimeout;
     private @Nullable ManagedChannel channel;
-    private String answering = "";
+    private String selectedAddress = "";
 
     /**
      * Normalizes the endpoint addresses and starts the command's timeout.
@@ -61,26 +61,26 @@ public final class Endpoints implements AutoCloseable {
      * @param addresses the admin addresses, or an empty list for the local node
      * @param localPort the admin port of the local node
      * @param timeout the timeout for the whole command
-     * @param attempt the timeout for one connection attempt, so that a long-running command does not wait hours for a
+     * @param connectTimeout the timeout for one connection attempt, so that a long-running command does not wait hours for a
      *     frozen node
      * @param tls the TLS configuration, or empty for plaintext
      */
-    Endpoints(List<String> addresses, int localPort, Duration timeout, Duration attempt, Optional<MutualTls> tls) {
+    Endpoints(List<String> addresses, int localPort, Duration timeout, Duration connectTimeout, Optional<MutualTls> tls) {
         this.localPort = localPort;
-        this.attempt = attempt;
+        this.connectTimeout = connectTimeout;
         this.tls = tls;
-        this.given = addresses.stream()
+        this.configured = addresses.stream()
                 .filter(each -> !each.isBlank())
                 .map(each -> each.replaceFirst("^https?://", "").replaceFirst("/$", ""))
                 .map(each -> each.matches(".*:\\d+") ? each : each + ":" + Member.ADMIN_PORT)
                 .distinct()
                 .toList();
-        this.addresses = givenOrLocal();
+        this.addresses = configuredOrLocalAddresses();
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
-    private List<String> givenOrLocal() {
-        return given.isEmpty() ? LocalEndpoint.find(Machine.LOCAL, localPort, tls.isPresent()) : given;
+    private List<String> configuredOrLocalAddresses() {
+        return configured.isEmpty() ? LocalEndpoint.findAddresses(Machine.LOCAL, localPort, tls.isPresent()) : configured;
     }
 
     /**
@@ -89,13 +89,13 @@ public final class Endpoints implements AutoCloseable {
      * @throws CliException if no node can be reached
      */
     public AdminServiceBlockingStub stub() {
-        return AdminServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(nanosLeft(), TimeUnit.NANOSECONDS);
+        return AdminServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(remainingNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Returns an admin service stub whose deadline is the command's remaining time, capped at the given limit. */
-    public AdminServiceBlockingStub stub(Duration most) {
+    public AdminServiceBlockingStub stub(Duration limit) {
         return AdminServiceGrpc.newBlockingStub(channel())
-                .withDeadlineAfter(upTo(most).toNanos(), TimeUnit.NANOSECONDS);
+                .withDeadlineAfter(remainingTimeAtMost(limit).toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Returns an admin service stub without a deadline, for callers that set a timeout for each step. */
@@ -109,31 +109,31 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /** Moves endpoints that are known to accept connections to the front of the list. */
-    public void prefer(List<String> open) {
-        addresses = Stream.concat(open.stream(), addresses.stream()).distinct().toList();
+    public void moveToFront(List<String> reachable) {
+        addresses = Stream.concat(reachable.stream(), addresses.stream()).distinct().toList();
     }
 
     /** Returns the address of the selected endpoint, or an empty string before the first call. */
-    public String answering() {
-        return answering;
+    public String selectedAddress() {
+        return selectedAddress;
     }
 
-    public Duration left() {
-        return Duration.ofNanos(nanosLeft());
+    public Duration remainingTime() {
+        return Duration.ofNanos(remainingNanos());
     }
 
-    public Duration upTo(Duration most) {
-        return Duration.ofNanos(Math.min(most.toNanos(), nanosLeft()));
+    public Duration remainingTimeAtMost(Duration limit) {
+        return Duration.ofNanos(Math.min(limit.toNanos(), remainingNanos()));
     }
 
     /**
      * Closes the connection, so that the next call selects an endpoint again. Use this only to retry calls that are
      * safe to repeat.
      */
-    public void startOver() {
+    public void resetConnection() {
         close();
         channel = null;
-        addresses = givenOrLocal();
+        addresses = configuredOrLocalAddresses();
     }
 
     @Override
@@ -143,7 +143,7 @@ public final class Endpoints implements AutoCloseable {
         }
     }
 
-    private long nanosLeft() {
+    private long remainingNanos() {
         return Math.max(1, deadlineNanos - System.nanoTime());
     }
 
@@ -159,28 +159,28 @@ public final class Endpoints implements AutoCloseable {
      * tried, because every attempt may be slow on a busy machine.
      */
     private ManagedChannel connect() {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         // Divide the remaining time equally among the endpoints and the call itself.
-        long end = begun + Math.min(attempt.toNanos(), nanosLeft() / (addresses.size() + 1) * addresses.size());
+        long endNanos = startNanos + Math.min(connectTimeout.toNanos(), remainingNanos() / (addresses.size() + 1) * addresses.size());
         Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
         for (String address : addresses) {
-            candidates.put(address, open(address));
+            candidates.put(address, openChannel(address));
             boolean isLast = candidates.size() == addresses.size();
-            answering = firstReady(candidates, isLast ? end : Math.min(end, System.nanoTime() + CONNECT_NANOS));
-            if (!answering.isEmpty()) {
-                ManagedChannel connected = servingOr(Objects.requireNonNull(candidates.remove(answering)), candidates);
+            selectedAddress = awaitFirstConnected(candidates, isLast ? endNanos : Math.min(endNanos, System.nanoTime() + CONNECT_NANOS));
+            if (!selectedAddress.isEmpty()) {
+                ManagedChannel connected = preferReadyNode(Objects.requireNonNull(candidates.remove(selectedAddress)), candidates);
                 candidates.values().forEach(ManagedChannel::shutdownNow);
                 return connected;
             }
         }
-        long timeout = System.nanoTime() - begun;
+        long elapsedNanos = System.nanoTime() - startNanos;
         List<CliException> failures = new ArrayList<>();
-        candidates.forEach((address, candidate) -> failures.add(whyNot(candidate, address, timeout)));
+        candidates.forEach((address, candidate) -> failures.add(diagnoseConnectFailure(candidate, address, elapsedNanos)));
         candidates.values().forEach(ManagedChannel::shutdownNow);
-        throw worst(failures);
+        throw combineFailures(failures);
     }
 
-    private ManagedChannel open(String address) {
+    private ManagedChannel openChannel(String address) {
         try {
             return RpcChannels.open(address, tls);
         } catch (IllegalArgumentException e) {
@@ -193,19 +193,19 @@ public final class Endpoints implements AutoCloseable {
      * Returns a channel to a ready node if one is found quickly, and otherwise the connected channel. The first node to
      * accept a connection may be partitioned or waiting to join.
      */
-    private ManagedChannel servingOr(ManagedChannel connected, Map<String, ManagedChannel> others) {
-        if (addresses.size() == 1 || serves(connected)) {
+    private ManagedChannel preferReadyNode(ManagedChannel connected, Map<String, ManagedChannel> others) {
+        if (addresses.size() == 1 || isNodeReady(connected)) {
             return connected;
         }
         addresses.stream()
-                .filter(address -> !address.equals(answering))
-                .forEach(address -> others.computeIfAbsent(address, this::open));
-        long end = System.nanoTime() + Math.min(SERVING_NANOS, nanosLeft() / 4);
-        for (String next = firstReady(others, end); !next.isEmpty(); next = firstReady(others, end)) {
+                .filter(address -> !address.equals(selectedAddress))
+                .forEach(address -> others.computeIfAbsent(address, this::openChannel));
+        long endNanos = System.nanoTime() + Math.min(READINESS_NANOS, remainingNanos() / 4);
+        for (String next = awaitFirstConnected(others, endNanos); !next.isEmpty(); next = awaitFirstConnected(others, endNanos)) {
             ManagedChannel other = Objects.requireNonNull(others.remove(next));
-            if (serves(other)) {
+            if (isNodeReady(other)) {
                 connected.shutdownNow();
-                answering = next;
+                selectedAddress = next;
                 return other;
             }
             other.shutdownNow();
@@ -213,10 +213,10 @@ public final class Endpoints implements AutoCloseable {
         return connected;
     }
 
-    private boolean serves(ManagedChannel candidate) {
+    private boolean isNodeReady(ManagedChannel candidate) {
         try {
             return HealthGrpc.newBlockingStub(candidate)
-                            .withDeadlineAfter(Math.min(SERVING_NANOS, nanosLeft()), TimeUnit.NANOSECONDS)
+                            .withDeadlineAfter(Math.min(READINESS_NANOS, remainingNanos()), TimeUnit.NANOSECONDS)
                             .check(HealthCheckRequest.newBuilder()
                                     .setService(RpcServer.READINESS)
                                     .build())
@@ -231,23 +231,23 @@ public final class Endpoints implements AutoCloseable {
      * Waits for a candidate to connect, and returns its address. Returns an empty string if the deadline passes or all
      * candidates fail.
      */
-    private static String firstReady(Map<String, ManagedChannel> candidates, long end) {
+    private static String awaitFirstConnected(Map<String, ManagedChannel> candidates, long endNanos) {
         Semaphore changes = new Semaphore(0);
         try {
             do {
                 int failed = 0;
-                for (Map.Entry<String, ManagedChannel> each : candidates.entrySet()) {
-                    ConnectivityState state = each.getValue().getState(true);
+                for (Map.Entry<String, ManagedChannel> candidate : candidates.entrySet()) {
+                    ConnectivityState state = candidate.getValue().getState(true);
                     if (state == ConnectivityState.READY) {
-                        return each.getKey();
+                        return candidate.getKey();
                     }
                     failed += state == ConnectivityState.TRANSIENT_FAILURE ? 1 : 0;
-                    each.getValue().notifyWhenStateChanged(state, changes::release);
+                    candidate.getValue().notifyWhenStateChanged(state, changes::release);
                 }
                 if (failed == candidates.size()) {
                     return "";
                 }
-            } while (changes.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+            } while (changes.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -258,7 +258,7 @@ public final class Endpoints implements AutoCloseable {
      * Returns an exception that explains why a channel has not connected. Uses a status call, which has no side effects
      * and immediately reports the cause on a failed channel.
      */
-    private CliException whyNot(ManagedChannel candidate, String address, long timeoutNanos) {
+    private CliException diagnoseConnectFailure(ManagedChannel candidate, String address, long timeoutNanos) {
         if (candidate.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
             return new CliException(
                     ExitCode.UNREACHABLE,
@@ -268,28 +268,28 @@ public final class Endpoints implements AutoCloseable {
             ClientCalls.blockingUnaryCall(
                     candidate,
                     AdminServiceGrpc.getStatusMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(Math.min(CONNECT_NANOS, nanosLeft()), TimeUnit.NANOSECONDS),
+                    CallOptions.DEFAULT.withDeadlineAfter(Math.min(CONNECT_NANOS, remainingNanos()), TimeUnit.NANOSECONDS),
                     StatusRequest.getDefaultInstance());
             return new CliException(ExitCode.UNREACHABLE, address + ": connecting took too long; try again");
         } catch (StatusRuntimeException e) {
-            return ServerErrors.unreachable(address, e);
+            return ServerErrors.mapConnectFailure(address, e);
         }
     }
 
-    private CliException worst(List<CliException> failures) {
+    private CliException combineFailures(List<CliException> failures) {
         ExitCode code = failures.stream().anyMatch(each -> each.exitCode() == ExitCode.AUTHENTICATION)
                 ? ExitCode.AUTHENTICATION
                 : ExitCode.UNREACHABLE;
-        StringBuilder text = new StringBuilder(
+        StringBuilder message = new StringBuilder(
                 failures.size() == 1 ? "cannot reach the endpoint " : "cannot reach any endpoint:\n  ");
-        text.append(String.join(
+        message.append(String.join(
                 "\n  ", failures.stream().map(CliException::getMessage).toList()));
-        Optional<String> proxy = JvmProxy.adviceForGrpc(addresses);
-        if (proxy.isPresent()) {
-            text.append('\n').append(proxy.get());
+        Optional<String> proxyAdvice = JvmProxy.adviceForGrpc(addresses);
+        if (proxyAdvice.isPresent()) {
+            message.append('\n').append(proxyAdvice.get());
         } else if (code == ExitCode.UNREACHABLE) {
-            text.append("\nset --endpoints or QUORUMGATE_ENDPOINTS to the admin ports of nodes: HOST:9192,...");
+            message.append("\nset --endpoints or QUORUMGATE_ENDPOINTS to the admin ports of nodes: HOST:9192,...");
         }
-        return new CliException(code, text.toString());
+        return new CliException(code, message.toString());
     }
 }

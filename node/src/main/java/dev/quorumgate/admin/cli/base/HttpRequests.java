@@ -17,11 +17,11 @@ public final class HttpRequests {
      */
     public static void allowHostHeader() {
         System.getProperties()
-                .merge("jdk.httpclient.allowRestrictedHeaders", "host", (given, own) -> given + "," + own);
+                .merge("jdk.httpclient.allowRestrictedHeaders", "host", (existing, added) -> existing + "," + added);
     }
 
     /** Returns true if the host name contains an underscore, in which case {@link URI#getHost} returns null. */
-    public static boolean hasUnderscore(URI url) {
+    public static boolean hasUnderscoreInHost(URI url) {
         return String.valueOf(url.getRawAuthority()).matches("[\\w.-]*_[\\w.-]*(:\\d+)?");
     }
 
@@ -31,8 +31,8 @@ public final class HttpRequests {
      *
      * @throws UnknownHostException if a host name with an underscore cannot be resolved, or is used with HTTPS
      */
-    public static HttpRequest.Builder to(URI url) throws UnknownHostException {
-        if (!hasUnderscore(url)) {
+    public static HttpRequest.Builder newBuilder(URI url) throws UnknownHostException {
+        if (!hasUnderscoreInHost(url)) {
             return HttpRequest.newBuilder(url);
         }
         if ("https".equalsIgnoreCase(url.getScheme())) {

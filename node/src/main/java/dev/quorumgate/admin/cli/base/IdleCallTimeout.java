@@ -9,16 +9,16 @@ import java.time.Duration;
 public final class IdleCallTimeout implements AutoCloseable {
     private final Context.CancellableContext context = Context.current().withCancellation();
     private final Duration timeout;
-    private final String stall;
+    private final String timeoutMessage;
     private final Thread thread;
-    private volatile long deadline;
-    private volatile boolean broken;
+    private volatile long deadlineNanos;
+    private volatile boolean hasTimedOut;
 
-    private IdleCallTimeout(Duration first, Duration timeout, String stall) {
-        this.deadline = System.nanoTime() + first.toNanos();
+    private IdleCallTimeout(Duration initialTimeout, Duration timeout, String timeoutMessage) {
+        this.deadlineNanos = System.nanoTime() + initialTimeout.toNanos();
         this.timeout = timeout;
-        this.stall = stall;
-        this.thread = new Thread(this::watch, "stall-guard");
+        this.timeoutMessage = timeoutMessage;
+        this.thread = new Thread(this::cancelWhenIdle, "stall-guard");
         thread.setDaemon(true);
         thread.start();
     }
@@ -26,21 +26,21 @@ public final class IdleCallTimeout implements AutoCloseable {
     /**
      * Starts a thread that enforces the idle timeout.
      *
-     * @param first the maximum time until progress is first recorded
+     * @param initialTimeout the maximum time until progress is first recorded
      * @param timeout the maximum idle time after progress was recorded
-     * @param stall the start of the timeout error message, such as "no data arrived"
+     * @param timeoutMessage the start of the timeout error message, such as "no data arrived"
      */
-    public static IdleCallTimeout of(Duration first, Duration timeout, String stall) {
-        return new IdleCallTimeout(first, timeout, stall);
+    public static IdleCallTimeout start(Duration initialTimeout, Duration timeout, String timeoutMessage) {
+        return new IdleCallTimeout(initialTimeout, timeout, timeoutMessage);
     }
 
     /** Restarts the idle timer. */
-    public void progress() {
-        deadline = System.nanoTime() + timeout.toNanos();
+    public void recordProgress() {
+        deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
     /** An action whose gRPC calls are subject to the idle timeout. */
-    public interface Calls {
+    public interface RpcAction {
         void run() throws IOException;
     }
 
@@ -49,17 +49,17 @@ public final class IdleCallTimeout implements AutoCloseable {
      *
      * @throws CliException if a call timed out
      */
-    public void run(Calls calls) throws IOException {
-        Context before = context.attach();
+    public void run(RpcAction action) throws IOException {
+        Context previous = context.attach();
         try {
-            calls.run();
+            action.run();
         } catch (StatusRuntimeException e) {
-            if (broken) {
-                throw new CliException(ExitCode.UNKNOWN, stall + " for too long; retry with a longer --timeout");
+            if (hasTimedOut) {
+                throw new CliException(ExitCode.UNKNOWN, timeoutMessage + " for too long; retry with a longer --timeout");
             }
             throw e;
         } finally {
-            context.detach(before);
+            context.detach(previous);
         }
     }
 
@@ -69,14 +69,14 @@ public final class IdleCallTimeout implements AutoCloseable {
         context.cancel(null);
     }
 
-    private void watch() {
+    private void cancelWhenIdle() {
         try {
-            long left = deadline - System.nanoTime();
-            while (left > 0) {
-                Thread.sleep(Duration.ofNanos(left).toMillis() + 1);
-                left = deadline - System.nanoTime();
+            long remainingNanos = deadlineNanos - System.nanoTime();
+            while (remainingNanos > 0) {
+                Thread.sleep(Duration.ofNanos(remainingNanos).toMillis() + 1);
+                remainingNanos = deadlineNanos - System.nanoTime();
             }
-            broken = true;
+            hasTimedOut = true;
             context.cancel(null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // interrupted by close()

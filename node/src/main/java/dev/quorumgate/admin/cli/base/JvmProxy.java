@@ -21,7 +21,7 @@ public final class JvmProxy {
      * SOCKS proxies.
      */
     public static Optional<String> adviceForHttp(URI url) {
-        return advice(List.of(url), type -> type == Proxy.Type.HTTP);
+        return buildBypassAdvice(List.of(url), type -> type == Proxy.Type.HTTP);
     }
 
     /**
@@ -29,31 +29,31 @@ public final class JvmProxy {
      * the HTTPS proxy even without TLS.
      */
     static Optional<String> adviceForGrpc(List<String> addresses) {
-        return advice(
+        return buildBypassAdvice(
                 addresses.stream()
                         .map(address -> URI.create("https://" + address))
                         .toList(),
                 type -> type != Proxy.Type.DIRECT);
     }
 
-    private static Optional<String> advice(List<URI> targets, Predicate<Proxy.Type> isUsed) {
+    private static Optional<String> buildBypassAdvice(List<URI> targets, Predicate<Proxy.Type> isUsed) {
         List<URI> proxied = targets.stream()
                 .filter(target ->
-                        target.getHost() != null && isUsed.test(proxyOf(target).type()))
+                        target.getHost() != null && isUsed.test(selectProxy(target).type()))
                 .toList();
         if (proxied.isEmpty()) {
             return Optional.empty();
         }
-        InetSocketAddress proxy = (InetSocketAddress) proxyOf(proxied.get(0)).address();
+        InetSocketAddress proxy = (InetSocketAddress) selectProxy(proxied.get(0)).address();
         String hosts = proxied.stream().map(URI::getHost).distinct().collect(Collectors.joining("|"));
         // The suggested value replaces the current value, so it must include it.
-        String exempt = System.getProperty("http.nonProxyHosts", "");
+        String exemptHosts = System.getProperty("http.nonProxyHosts", "");
         return Optional.of("the JVM is configured to connect through the proxy " + proxy.getHostString() + ":"
                 + proxy.getPort() + "; to connect directly, add '-Dhttp.nonProxyHosts="
-                + (exempt.isEmpty() ? "" : exempt + "|") + hosts + "' to QUORUMGATE_JAVA_OPTS");
+                + (exemptHosts.isEmpty() ? "" : exemptHosts + "|") + hosts + "' to QUORUMGATE_JAVA_OPTS");
     }
 
-    private static Proxy proxyOf(URI target) {
+    private static Proxy selectProxy(URI target) {
         return ProxySelector.getDefault().select(target).get(0);
     }
 }

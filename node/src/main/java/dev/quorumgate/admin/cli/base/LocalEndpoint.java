@@ -24,27 +24,27 @@ final class LocalEndpoint {
      * Returns the admin addresses to try for the local node. With TLS, host names come first, because the node's
      * certificate may contain no IP address.
      */
-    static List<String> find(Machine machine, int port, boolean usesTls) {
-        Optional<String> open = firstOpen(List.of(LOOPBACK), port).or(() -> firstOpen(machine.addresses(), port));
+    static List<String> findAddresses(Machine machine, int port, boolean usesTls) {
+        Optional<String> listeningHost = findListeningHost(List.of(LOOPBACK), port).or(() -> findListeningHost(machine.addresses(), port));
         List<String> hosts = new ArrayList<>();
-        if (usesTls && open.isPresent()) {
-            Stream.of(machine.hostName(), machine.nameOf(open.get()))
-                    .filter(name -> !name.isEmpty() && machine.locate(name).isHere())
+        if (usesTls && listeningHost.isPresent()) {
+            Stream.of(machine.hostName(), machine.reverseLookup(listeningHost.get()))
+                    .filter(name -> !name.isEmpty() && machine.locateHost(name).isLocal())
                     .forEach(hosts::add);
         }
-        hosts.add(open.orElse(LOOPBACK));
-        return hosts.stream().distinct().map(host -> address(host, port)).toList();
+        hosts.add(listeningHost.orElse(LOOPBACK));
+        return hosts.stream().distinct().map(host -> formatAddress(host, port)).toList();
     }
 
-    private static Optional<String> firstOpen(List<String> hosts, int port) {
+    private static Optional<String> findListeningHost(List<String> hosts, int port) {
         return hosts.stream()
-                .filter(host -> PortCheck.problem(address(host, port), CONNECT_TIMEOUT)
+                .filter(host -> PortCheck.findConnectError(formatAddress(host, port), CONNECT_TIMEOUT)
                         .join()
                         .isEmpty())
                 .findFirst();
     }
 
-    private static String address(String host, int port) {
+    private static String formatAddress(String host, int port) {
         return new ListenAddress(host, port).toString();
     }
 }

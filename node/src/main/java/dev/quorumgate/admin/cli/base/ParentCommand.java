@@ -23,13 +23,13 @@ public final class ParentCommand implements Runnable {
             usageHelp = true,
             description = "Show this help.")
     @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean isHelpWanted;
+    private boolean isHelpRequested;
 
-    public static CommandLine of(String noun, String description, List<CliCommand> commands) {
-        CommandLine group = new CommandLine(new ParentCommand());
-        group.getCommandSpec().name(noun).usageMessage().description(description);
-        commands.forEach(group::addSubcommand);
-        return group;
+    public static CommandLine of(String name, String description, List<CliCommand> subcommands) {
+        CommandLine parent = new CommandLine(new ParentCommand());
+        parent.getCommandSpec().name(name).usageMessage().description(description);
+        subcommands.forEach(parent::addSubcommand);
+        return parent;
     }
 
     /** Throws a usage error, because picocli calls this method only if no subcommand was given. */

@@ -27,7 +27,7 @@ public final class Prompt {
      *
      * @param isStdinData true if the command reads its data from stdin, which may then be redirected
      */
-    public static Optional<Prompt> ifInteractive(PrintWriter err, boolean isStdinData) {
+    public static Optional<Prompt> openIfInteractive(PrintWriter err, boolean isStdinData) {
         if (System.getenv("CI") != null
                 || !Terminal.isTerminal(Terminal.STDOUT)
                 || !Terminal.isTerminal(Terminal.STDERR)
@@ -45,8 +45,8 @@ public final class Prompt {
     }
 
     /** Asks a yes/no question. Returns true for "y" or "yes", and the default for an empty line. */
-    public boolean confirm(String question, boolean byDefault) throws IOException {
-        err.print(question + (byDefault ? " [Y/n] " : " [y/N] "));
+    public boolean confirm(String question, boolean defaultChoice) throws IOException {
+        err.print(question + (defaultChoice ? " [Y/n] " : " [y/N] "));
         err.flush();
         String line = in.readLine();
         if (line == null) {
@@ -54,7 +54,7 @@ public final class Prompt {
             return false;
         }
         return line.isBlank()
-                ? byDefault
+                ? defaultChoice
                 : line.strip().toLowerCase(Locale.ROOT).matches("y|yes");
     }
 }

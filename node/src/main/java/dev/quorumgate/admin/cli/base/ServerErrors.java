@@ -18,112 +18,112 @@ import java.util.stream.Stream;
 /** Maps failed gRPC calls to error messages and exit codes. */
 public final class ServerErrors {
     /** The start of gRPC's error message when the server speaks HTTP/1. */
-    private static final String HTTP_1 = "First received frame was not SETTINGS";
+    private static final String HTTP_1_ERROR = "First received frame was not SETTINGS";
 
     private ServerErrors() {}
 
-    public static CliException of(StatusRuntimeException failure) {
+    public static CliException toCliException(StatusRuntimeException failure) {
         Status status = failure.getStatus();
-        String text = Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " without a reason");
-        Optional<Refusal> refusal = detail(failure, Refusal.class);
+        String description = Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " without a reason");
+        Optional<Refusal> refusal = findErrorDetail(failure, Refusal.class);
         return switch (status.getCode()) {
-            case INVALID_ARGUMENT -> new CliException(ExitCode.USAGE, text);
-            case NOT_FOUND -> new CliException(ExitCode.NOT_FOUND, text);
-            case UNAUTHENTICATED, PERMISSION_DENIED -> new CliException(ExitCode.AUTHENTICATION, text);
+            case INVALID_ARGUMENT -> new CliException(ExitCode.USAGE, description);
+            case NOT_FOUND -> new CliException(ExitCode.NOT_FOUND, description);
+            case UNAUTHENTICATED, PERMISSION_DENIED -> new CliException(ExitCode.AUTHENTICATION, description);
             case DEADLINE_EXCEEDED ->
                 new CliException(
                         ExitCode.UNKNOWN,
                         "the request timed out; it is unknown whether the command had an effect."
                                 + " Check the result before you retry with a longer --timeout");
             case FAILED_PRECONDITION ->
-                refusal.map(each -> new CliException(ExitCode.REFUSED, describe(text, each)))
-                        .orElseGet(() -> new CliException(ExitCode.FAILED, text));
-            case UNAVAILABLE -> unavailable(failure, text);
+                refusal.map(each -> new CliException(ExitCode.REFUSED, describeRefusal(description, each)))
+                        .orElseGet(() -> new CliException(ExitCode.FAILED, description));
+            case UNAVAILABLE -> mapUnavailable(failure, description);
             case UNIMPLEMENTED ->
                 new CliException(
                         ExitCode.UNREACHABLE,
-                        "the endpoint does not support this call (" + text + "); it is the Raft port of a "
+                        "the endpoint does not support this call (" + description + "); it is the Raft port of a "
                                 + "node instead of its admin port (9192 by default), or the node has an older version");
-            default -> new CliException(ExitCode.FAILED, text);
+            default -> new CliException(ExitCode.FAILED, description);
         };
     }
 
     /** Returns the exception for a connection that could not be established. */
-    static CliException unreachable(String address, StatusRuntimeException failure) {
-        Optional<String> ofTls = HandshakeFailureLogger.reason(failure);
-        if (ofTls.isPresent()) {
-            return new CliException(ExitCode.AUTHENTICATION, address + ": " + ofTls.get());
+    static CliException mapConnectFailure(String address, StatusRuntimeException failure) {
+        Optional<String> tlsReason = HandshakeFailureLogger.describeTlsFailure(failure);
+        if (tlsReason.isPresent()) {
+            return new CliException(ExitCode.AUTHENTICATION, address + ": " + tlsReason.get());
         }
-        Throwable root = Futures.root(failure);
+        Throwable root = Futures.rootCause(failure);
         String reason = root == failure
                 ? Optional.ofNullable(failure.getStatus().getDescription()).orElse("no reason given")
                 : Optional.ofNullable(root.getMessage()).orElse(root.toString());
         return new CliException(
                 ExitCode.UNREACHABLE,
                 address + ": "
-                        + (reason.startsWith(HTTP_1)
+                        + (reason.startsWith(HTTP_1_ERROR)
                                 ? "this is an HTTP port, not an admin port (9192 by default)"
-                                : reason + advice(reason)));
+                                : reason + tlsHint(reason)));
     }
 
     /** Returns a hint to use TLS if the server closed or reset the connection, and otherwise an empty string. */
-    private static String advice(String reason) {
+    private static String tlsHint(String reason) {
         return Stream.of("Connection reset", "Connection closed", "Network closed")
                         .anyMatch(reason::contains)
                 ? "; if the node uses TLS, specify your certificate with --tls-dir or QUORUMGATE_TLS_DIR"
                 : "";
     }
 
-    private static CliException unavailable(StatusRuntimeException failure, String text) {
-        if (detail(failure, NoQuorum.class).isPresent()) {
-            return new CliException(ExitCode.NO_QUORUM, text);
+    private static CliException mapUnavailable(StatusRuntimeException failure, String description) {
+        if (findErrorDetail(failure, NoQuorum.class).isPresent()) {
+            return new CliException(ExitCode.NO_QUORUM, description);
         }
-        if (detail(failure, Silence.class).isPresent()) {
-            return new CliException(ExitCode.UNREACHABLE, text);
+        if (findErrorDetail(failure, Silence.class).isPresent()) {
+            return new CliException(ExitCode.UNREACHABLE, description);
         }
-        return HandshakeFailureLogger.reason(failure)
+        return HandshakeFailureLogger.describeTlsFailure(failure)
                 .map(reason -> new CliException(ExitCode.AUTHENTICATION, reason))
                 // The connection was established, so the node may have received the call.
                 .orElseGet(() -> new CliException(
                         ExitCode.UNKNOWN,
-                        "the connection was lost (" + text + "); it is unknown whether the "
+                        "the connection was lost (" + description + "); it is unknown whether the "
                                 + "command had an effect"));
     }
 
-    private static String describe(String text, Refusal refusal) {
-        StringBuilder words = new StringBuilder("refused: ").append(text);
+    private static String describeRefusal(String description, Refusal refusal) {
+        StringBuilder message = new StringBuilder("refused: ").append(description);
         if (refusal.hasQuorum()) {
-            words.append("\n  now    ").append(describe(refusal.getQuorum().getBefore()));
-            words.append("\n  after  ").append(describe(refusal.getQuorum().getAfter()));
+            message.append("\n  now    ").append(describeQuorum(refusal.getQuorum().getBefore()));
+            message.append("\n  after  ").append(describeQuorum(refusal.getQuorum().getAfter()));
             int tolerance = refusal.getQuorum().getAfter().getTolerance();
             if (tolerance < 0) {
-words.append(": the cluster could no longer accept writes");
+message.append(": the cluster could no longer accept writes");
 } else if (tolerance == 0) {
-words.append(": the next failure stops the cluster");
+message.append(": the next failure stops the cluster");
 }
         }
         if (!refusal.getInstead().isEmpty()) {
-            words.append("\ninstead: ").append(refusal.getInstead());
+            message.append("\ninstead: ").append(refusal.getInstead());
         }
         if (refusal.getMayBeForced()) {
-            words.append("\nto do it anyway: --force=")
+            message.append("\nto do it anyway: --force=")
                     .append(refusal.getClusterId())
                     .append("  (the cluster id)");
         }
-        return words.toString();
+        return message.toString();
     }
 
-    static String describe(QuorumSafety safety) {
+    static String describeQuorum(QuorumSafety safety) {
         return safety.getVoters() + (safety.getVoters() == 1 ? " voter, " : " voters, ") + safety.getSoundVoters()
                 + " healthy, tolerance " + safety.getTolerance();
     }
 
-    private static <M extends Message> Optional<M> detail(StatusRuntimeException failure, Class<M> kind) {
+    private static <M extends Message> Optional<M> findErrorDetail(StatusRuntimeException failure, Class<M> type) {
         com.google.rpc.Status status = StatusProto.fromThrowable(failure);
-        for (Any each : status == null ? java.util.List.<Any>of() : status.getDetailsList()) {
-            if (each.is(kind)) {
+        for (Any detail : status == null ? java.util.List.<Any>of() : status.getDetailsList()) {
+            if (detail.is(type)) {
                 try {
-                    return Optional.of(each.unpack(kind));
+                    return Optional.of(detail.unpack(type));
                 } catch (InvalidProtocolBufferException e) {
                     return Optional
                             .empty(); // another version's encoding; the message has the same information

@@ -22,7 +22,7 @@ public final class Terminal {
 
     private Terminal() {}
 
-    static boolean isColoured() {
+    static boolean supportsColor() {
         return System.getenv("NO_COLOR") == null && !"dumb".equals(System.getenv("TERM")) && isTerminal(STDOUT);
     }
 
@@ -31,12 +31,12 @@ public final class Terminal {
         if (!isTerminal(STDOUT)) {
             return OptionalInt.empty();
         }
-        return OptionalInt.of(columnsIn(System.getenv().getOrDefault("COLUMNS", ""))
-                .or(() -> columnsIn(size()))
+        return OptionalInt.of(parseColumns(System.getenv().getOrDefault("COLUMNS", ""))
+                .or(() -> parseColumns(querySize()))
                 .orElse(DEFAULT_WIDTH));
     }
 
-    private static Optional<Integer> columnsIn(String size) {
+    private static Optional<Integer> parseColumns(String size) {
         return Optional.of(size.substring(size.indexOf(' ') + 1))
                 .filter(text -> text.matches("[1-9]\\d{0,4}"))
                 .map(Integer::valueOf);
@@ -46,7 +46,7 @@ public final class Terminal {
      * Returns the terminal's rows and columns from {@code stty}, such as {@code 24 80}. Java has no API for the size,
      * and shells rarely export {@code COLUMNS}.
      */
-    private static String size() {
+    private static String querySize() {
         try (InputStream out = new ProcessBuilder("stty", "size")
                 .redirectInput(new File("/dev/tty"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -64,7 +64,7 @@ public final class Terminal {
                     .toString();
             return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty");
         } catch (IOException e) {
-            return isTerminalForShell(descriptor);
+            return isTerminalViaShell(descriptor);
         }
     }
 
@@ -76,21 +76,21 @@ public final class Terminal {
         try {
             String stat = Files.readString(Path.of("/proc/self/stat"));
             String[] fields = stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1);
-            String parent = fields[1];
-            String group = fields[2];
+            String parentPid = fields[1];
+            String processGroup = fields[2];
             String foregroundGroup = fields[5];
-            if (foregroundGroup.equals(group) || foregroundGroup.equals("-1")) {
+            if (foregroundGroup.equals(processGroup) || foregroundGroup.equals("-1")) {
                 return false;
             }
             return isTerminal(STDIN)
-                    || !Files.readString(Path.of("/proc", parent, "comm")).equals("sudo\n");
+                    || !Files.readString(Path.of("/proc", parentPid, "comm")).equals("sudo\n");
         } catch (IOException e) {
             return false;
         }
     }
 
     /** Checks a file descriptor with the shell's {@code test -t}, for systems without {@code /proc}, such as macOS. */
-    private static boolean isTerminalForShell(int descriptor) {
+    private static boolean isTerminalViaShell(int descriptor) {
         try {
             return new ProcessBuilder("sh", "-c", "test -t " + descriptor)
                             .inheritIO()

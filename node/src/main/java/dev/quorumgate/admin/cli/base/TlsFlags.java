@@ -51,28 +51,28 @@ final class TlsFlags {
      *     one
      * @throws CliException if the flags are inconsistent, or a file is unusable
      */
-    Optional<MutualTls> tls(Optional<LocalService> service) {
-        Path caCerts = file(caCertsFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::caCerts);
-        Path certificate = file(certificateFlag, "QUORUMGATE_TLS_CERT_FILE", PemFiles::certificate);
-        Path key = file(keyFlag, "QUORUMGATE_TLS_KEY_FILE", PemFiles::key);
+    Optional<MutualTls> loadTls(Optional<LocalService> service) {
+        Path caCerts = resolvePemFile(caCertsFlag, "QUORUMGATE_TLS_CA_FILE", PemFiles::caCerts);
+        Path certificate = resolvePemFile(certificateFlag, "QUORUMGATE_TLS_CERT_FILE", PemFiles::certificate);
+        Path key = resolvePemFile(keyFlag, "QUORUMGATE_TLS_KEY_FILE", PemFiles::key);
         if (caCerts == null) {
             if (certificate != null || key != null) {
                 throw new CliException(
                         ExitCode.USAGE,
                         "--tls-cert-file and --tls-key-file need --tls-ca-file, the nodes' CA certificate");
             }
-            return service.flatMap(LocalService::tls).map(TlsFlags::ofService);
+            return service.flatMap(LocalService::tlsFiles).map(TlsFlags::loadServiceTls);
         }
         try {
-            return Optional.of(MutualTls.ofClient(caCerts, pair(certificate, key)));
+            return Optional.of(MutualTls.loadForClient(caCerts, pairCertificateAndKey(certificate, key)));
         } catch (IOException e) {
             throw new CliException(ExitCode.AUTHENTICATION, String.valueOf(e.getMessage()));
         }
     }
 
-    private static MutualTls ofService(NodeConfig.TlsFiles files) {
+    private static MutualTls loadServiceTls(NodeConfig.TlsFiles files) {
         try {
-            return MutualTls.ofClient(files.caCerts(), pair(files.certificate(), files.key()));
+            return MutualTls.loadForClient(files.caCerts(), pairCertificateAndKey(files.certificate(), files.key()));
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.AUTHENTICATION,
@@ -85,28 +85,28 @@ final class TlsFlags {
      * Returns the path of a PEM file, or null if none is configured. The order of precedence is the file's flag,
      * {@code --tls-dir}, the file's environment variable, and {@code QUORUMGATE_TLS_DIR}.
      */
-    private @Nullable Path file(@Nullable Path flag, String variable, Function<PemFiles, Path> inDirectory) {
+    private @Nullable Path resolvePemFile(@Nullable Path flag, String variable, Function<PemFiles, Path> inDirectory) {
         if (flag != null) {
             return flag;
         }
         if (directory != null) {
-            return inDirectory.apply(PemFiles.in(directory));
+            return inDirectory.apply(PemFiles.inDirectory(directory));
         }
         String file = System.getenv(variable);
         if (file != null) {
             return Path.of(file);
         }
         String defaultDirectory = System.getenv().getOrDefault("QUORUMGATE_TLS_DIR", "");
-        return defaultDirectory.isEmpty() ? null : inDirectory.apply(PemFiles.in(Path.of(defaultDirectory)));
+        return defaultDirectory.isEmpty() ? null : inDirectory.apply(PemFiles.inDirectory(Path.of(defaultDirectory)));
     }
 
-    private static Optional<MutualTls.Pair> pair(@Nullable Path certificate, @Nullable Path key) {
+    private static Optional<MutualTls.KeyPairFiles> pairCertificateAndKey(@Nullable Path certificate, @Nullable Path key) {
         if (certificate == null && key == null) {
             return Optional.empty();
         }
         if (certificate == null || key == null) {
             throw new CliException(ExitCode.USAGE, "--tls-cert-file and --tls-key-file must be used together");
         }
-        return Optional.of(new MutualTls.Pair(certificate, key));
+        return Optional.of(new MutualTls.KeyPairFiles(certificate, key));
     }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /** Probes all voters of a recovery plan in parallel, to find out which are still running. */
 public final class VoterCheck {
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(2);
 
     @Option(
             names = "--timeout",
@@ -38,31 +38,31 @@ public final class VoterCheck {
     private TlsFlags tls = new TlsFlags();
 
     /** A voter's probe result, and the leader that it reported, or an empty string. */
-    private record Reply(RunningVoters.Response response, String leader) {
-        static Reply without(Member voter, RunningVoters.Kind kind, String why) {
-            return new Reply(new RunningVoters.Response(voter, kind, why), "");
+    private record ProbeResult(RunningVoters.Response response, String leader) {
+        static ProbeResult withoutLeader(Member voter, RunningVoters.Kind kind, String reason) {
+            return new ProbeResult(new RunningVoters.Response(voter, kind, reason), "");
         }
     }
 
-    public RunningVoters of(RecoveryPlan plan) {
+    public RunningVoters probeVoters(RecoveryPlan plan) {
         // Without a readable key, the check can still detect which members are listening.
-        Optional<MutualTls> identity = tls.tls(LocalService.of(System.getenv(), Machine.LOCAL)
-                .filter(service -> service.tls()
+        Optional<MutualTls> clientTls = tls.loadTls(LocalService.of(System.getenv(), Machine.LOCAL)
+                .filter(service -> service.tlsFiles()
                         .filter(files -> Files.isReadable(files.key()))
                         .isPresent()));
-        String clusterId = plan.best().identity().clusterId();
-        List<CompletableFuture<Reply>> asked = plan.configuration().allVoters().stream()
-                .map(voter -> PortCheck.problem(voter.adminAddress(), upTo(CONNECT_MAX))
+        String clusterId = plan.bestDirectory().identity().clusterId();
+        List<CompletableFuture<ProbeResult>> probes = plan.configuration().allVoters().stream()
+                .map(voter -> PortCheck.findConnectError(voter.adminAddress(), timeoutAtMost(CONNECT_TIMEOUT_MAX))
                         .thenApplyAsync(
-                                problem -> problem.map(why -> Reply.without(voter, RunningVoters.Kind.SILENT, why))
-                                        .orElseGet(() -> ask(voter, clusterId, identity)),
-                                VoterCheck::onThread))
+                                problem -> problem.map(reason -> ProbeResult.withoutLeader(voter, RunningVoters.Kind.SILENT, reason))
+                                        .orElseGet(() -> probeVoter(voter, clusterId, clientTls)),
+                                VoterCheck::runOnNewThread))
                 .toList();
-        List<Reply> replies = asked.stream().map(CompletableFuture::join).toList();
+        List<ProbeResult> results = probes.stream().map(CompletableFuture::join).toList();
         return new RunningVoters(
-                replies.stream().map(Reply::response).toList(),
-                replies.stream()
-                        .map(Reply::leader)
+                results.stream().map(ProbeResult::response).toList(),
+                results.stream()
+                        .map(ProbeResult::leader)
                         .filter(leader -> !leader.isEmpty())
                         .findFirst()
                         .orElse(""));
@@ -72,43 +72,43 @@ public final class VoterCheck {
      * Runs a probe on its own thread, because probes block and the common pool may have fewer threads than there are
      * voters.
      */
-    private static void onThread(Runnable task) {
+    private static void runOnNewThread(Runnable task) {
         Thread thread = new Thread(task, "voter-check");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private Duration upTo(Duration most) {
-        return timeout.compareTo(most) < 0 ? timeout : most;
+    private Duration timeoutAtMost(Duration limit) {
+        return timeout.compareTo(limit) < 0 ? timeout : limit;
     }
 
-    private Reply ask(Member voter, String clusterId, Optional<MutualTls> identity) {
+    private ProbeResult probeVoter(Member voter, String clusterId, Optional<MutualTls> clientTls) {
         String address = voter.adminAddress();
-        try (Endpoints endpoint = new Endpoints(List.of(address), Member.ADMIN_PORT, timeout, timeout, identity)) {
+        try (Endpoints endpoint = new Endpoints(List.of(address), Member.ADMIN_PORT, timeout, timeout, clientTls)) {
             StatusReply status = endpoint.stub().status(StatusRequest.getDefaultInstance());
             if (!status.getClusterId().equals(clusterId)) {
-                return Reply.without(
+                return ProbeResult.withoutLeader(
                         voter,
                         RunningVoters.Kind.SILENT,
                         "the node at " + address + " does not belong to this cluster");
             }
             return isMember(voter, status)
-                    ? new Reply(new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
-                    : new Reply(
+                    ? new ProbeResult(new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
+                    : new ProbeResult(
                             new RunningVoters.Response(
                                     voter,
                                     RunningVoters.Kind.SILENT,
                                     "the node at " + address + " has another data directory"),
                             status.getLeader());
         } catch (StatusRuntimeException e) {
-            return Reply.without(
+            return ProbeResult.withoutLeader(
                     voter,
                     RunningVoters.Kind.LISTENS,
-                    String.valueOf(ServerErrors.of(e).getMessage()));
+                    String.valueOf(ServerErrors.toCliException(e).getMessage()));
         } catch (CliException e) {
             // Omit the advice about --endpoints, because this address comes from the data directory.
-            String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            return Reply.without(voter, RunningVoters.Kind.LISTENS, why);
+            String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+            return ProbeResult.withoutLeader(voter, RunningVoters.Kind.LISTENS, reason);
         }
     }
 

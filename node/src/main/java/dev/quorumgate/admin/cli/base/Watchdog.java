@@ -14,7 +14,7 @@ final class Watchdog {
     }
 
     /** Starts a watchdog that halts the JVM shortly after the timeout, unless it is stopped first. */
-    static Watchdog after(Duration timeout, PrintWriter err) {
+    static Watchdog start(Duration timeout, PrintWriter err) {
         Thread thread = new Thread(
                 () -> {
                     try {

@@ -26,30 +26,30 @@ public final class CompletionCommand extends CliCommand {
     }
 
     /** The completion candidates for the {@code SHELL} argument. */
-    static final class Shells extends ArrayList<String> {
+    static final class ShellNames extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
-        Shells() {
+        ShellNames() {
             super(List.of("bash", "zsh", "fish"));
         }
     }
 
-    @Parameters(paramLabel = "SHELL", completionCandidates = Shells.class, description = "bash, zsh or fish.")
+    @Parameters(paramLabel = "SHELL", completionCandidates = ShellNames.class, description = "bash, zsh or fish.")
     private Shell shell = Shell.BASH;
 
-    private final Supplier<CommandLine> commands;
+    private final Supplier<CommandLine> commandTree;
 
-    public CompletionCommand(Supplier<CommandLine> commands) {
-        this.commands = commands;
+    public CompletionCommand(Supplier<CommandLine> commandTree) {
+        this.commandTree = commandTree;
     }
 
     @Override
     protected ExitCode run() {
-        CommandLine program = commands.get().addSubcommand("serve", ServeFlags.command());
+        CommandLine program = commandTree.get().addSubcommand("serve", ServeFlags.buildCommandSpec());
         out().print(
                         switch (shell) {
-                            case BASH, ZSH -> BashScript.of(program);
-                            case FISH -> FishScript.of(program);
+                            case BASH, ZSH -> BashCompletion.generateScript(program);
+                            case FISH -> FishCompletion.generateScript(program);
                         });
         out().flush();
         return ExitCode.DONE;

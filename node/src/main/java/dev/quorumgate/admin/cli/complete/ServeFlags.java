@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class ServeFlags {
     private ServeFlags() {}
 
-    static CommandSpec command() {
+    static CommandSpec buildCommandSpec() {
         CommandSpec serve = CommandSpec.create();
         serve.usageMessage().description("Run a node.");
         for (FlagHelp.Entry flag : FlagHelp.entries()) {

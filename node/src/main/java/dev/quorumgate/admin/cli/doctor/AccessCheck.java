@@ -17,43 +17,43 @@ final class AccessCheck {
 
     /** Checks the members' users against the newest access rules. Skips members whose version does not report users. */
     static void run(List<DiagnoseReply> replies, Findings findings) {
-        List<DiagnoseReply> known =
+        List<DiagnoseReply> repliesWithAuth =
                 replies.stream().filter(DiagnoseReply::hasLogins).toList();
-        Map<String, AuthenticationConfig> logins = new HashMap<>();
-        known.forEach(reply ->
-                logins.put(reply.getReport().getMember().getName(), AuthenticationConfig.of(reply.getLogins())));
-        known.stream()
+        Map<String, AuthenticationConfig> authByMember = new HashMap<>();
+        repliesWithAuth.forEach(reply ->
+                authByMember.put(reply.getReport().getMember().getName(), AuthenticationConfig.fromProto(reply.getLogins())));
+        repliesWithAuth.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
-                .ifPresent(newest -> check(new AccessUserCheck(newest.getAccessUsersList()), logins, findings));
+                .ifPresent(newest -> checkUsers(new AccessUserCheck(newest.getAccessUsersList()), authByMember, findings));
     }
 
-    private static void check(AccessUserCheck rules, Map<String, AuthenticationConfig> logins, Findings findings) {
-        List<AccessUserCheck.Problem> problems = rules.problems(logins);
+    private static void checkUsers(AccessUserCheck userCheck, Map<String, AuthenticationConfig> authByMember, Findings findings) {
+        List<AccessUserCheck.Problem> problems = userCheck.findProblems(authByMember);
         for (AccessUserCheck.Problem problem : problems) {
-            String where = String.join(", ", problem.members());
+            String location = String.join(", ", problem.members());
             if (problem.locksOut()) {
-                findings.error(ACCESS, where, problem.what(), problem.advice());
+                findings.addError(ACCESS, location, problem.description(), problem.advice());
             } else {
-                findings.warning(ACCESS, where, problem.what(), problem.advice());
+                findings.addWarning(ACCESS, location, problem.description(), problem.advice());
             }
         }
         if (!problems.isEmpty()) {
             return; // the problems already name the members that differ
         }
-        Map<AuthenticationConfig, List<String>> members = AccessUserCheck.membersByLogins(logins);
-        String found = members.entrySet().stream()
-                .map(same -> String.join(", ", same.getValue())
-                        + (same.getValue().size() == 1 ? " has " : " have ")
-                        + same.getKey().describe())
+        Map<AuthenticationConfig, List<String>> membersByAuth = AccessUserCheck.groupMembersByAuth(authByMember);
+        String summary = membersByAuth.entrySet().stream()
+                .map(entry -> String.join(", ", entry.getValue())
+                        + (entry.getValue().size() == 1 ? " has " : " have ")
+                        + entry.getKey().describe())
                 .collect(Collectors.joining("; "));
-        if (members.size() > 1) {
-            findings.warning(
+        if (membersByAuth.size() > 1) {
+            findings.addWarning(
                     ACCESS,
                     "cluster",
-                    "the members identify clients differently: " + found,
+                    "the members identify clients differently: " + summary,
                     "give all nodes the same users and the same client_auth_type in --web.config.file");
         } else {
-            findings.ok(ACCESS, "cluster", found + (rules.users().isEmpty() ? "; there are no access rules" : ""));
+            findings.addOk(ACCESS, "cluster", summary + (userCheck.users().isEmpty() ? "; there are no access rules" : ""));
         }
     }
 }

@@ -14,20 +14,20 @@ final class BackupCheck {
     static void run(List<DiagnoseReply> replies, Findings findings) {
         replies.stream()
                 .filter(DiagnoseReply::hasBackups)
-                .forEach(reply -> check(reply.getReport().getMember().getName(), reply.getBackups(), findings));
+                .forEach(reply -> checkMember(reply.getReport().getMember().getName(), reply.getBackups(), findings));
     }
 
-    private static void check(String member, DiagnoseReply.Backups backups, Findings findings) {
+    private static void checkMember(String member, DiagnoseReply.Backups backups, Findings findings) {
         if (backups.getProblem().isEmpty()) {
-            findings.ok(
+            findings.addOk(
                     BACKUPS,
                     member,
-                    "every " + Quantities.shortText(Duration.ofSeconds(backups.getIntervalSeconds()))
+                    "every " + Quantities.formatShortDuration(Duration.ofSeconds(backups.getIntervalSeconds()))
                             + (backups.getNewestFile().isEmpty()
                                     ? "; the first backup is not complete yet"
                                     : "; the newest is " + backups.getNewestFile()));
         } else {
-            findings.error(
+            findings.addError(
                     BACKUPS,
                     member,
                     "scheduled backups fail: " + backups.getProblem(),

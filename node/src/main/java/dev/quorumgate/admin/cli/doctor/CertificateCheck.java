@@ -11,42 +11,42 @@ final class CertificateCheck {
 
     private static final String NODE_ADVICE =
             "renew it with 'quorumgate tls renew' or your own CA, and install it; nodes reload certificates without a restart";
-    private static final Duration URGENT = Duration.ofDays(7);
-    private static final Duration ADVISED = Duration.ofDays(30);
+    private static final Duration ERROR_THRESHOLD = Duration.ofDays(7);
+    private static final Duration WARNING_THRESHOLD = Duration.ofDays(30);
 
-    private final String where;
+    private final String location;
     private final Instant now;
     private final Findings findings;
 
-    CertificateCheck(String where, Instant now, Findings findings) {
-        this.where = where;
+    CertificateCheck(String location, Instant now, Findings findings) {
+        this.location = location;
         this.now = now;
         this.findings = findings;
     }
 
-    void ofNode(String which, Instant end) {
-        check(which, end, URGENT, NODE_ADVICE);
+    void checkNodeCertificate(String description, Instant notAfter) {
+        checkExpiry(description, notAfter, ERROR_THRESHOLD, NODE_ADVICE);
     }
 
     /**
      * Checks the certificate that clients see at a URL. A short-lived certificate is usually renewed automatically, so
      * its approaching expiry is only a warning.
      */
-    void served(String subject, Instant start, Instant end) {
-        check(subject, end, start.plus(ADVISED).isAfter(end) ? Duration.ZERO : URGENT, SERVED_ADVICE);
+    void checkServedCertificate(String subject, Instant notBefore, Instant notAfter) {
+        checkExpiry(subject, notAfter, notBefore.plus(WARNING_THRESHOLD).isAfter(notAfter) ? Duration.ZERO : ERROR_THRESHOLD, SERVED_ADVICE);
     }
 
-    private void check(String which, Instant end, Duration urgent, String advice) {
-        Duration left = Duration.between(now, end);
-        if (left.isNegative()) {
-            findings.error(
-                    "certificates", where, which + ": expired " + Cell.describe(left.negated()) + " ago", advice);
-        } else if (left.compareTo(urgent) < 0) {
-            findings.error("certificates", where, which + ": expires in " + Cell.describe(left), advice);
-        } else if (left.compareTo(ADVISED) < 0) {
-            findings.warning("certificates", where, which + ": expires in " + Cell.describe(left), advice);
+    private void checkExpiry(String description, Instant notAfter, Duration errorThreshold, String advice) {
+        Duration remaining = Duration.between(now, notAfter);
+        if (remaining.isNegative()) {
+            findings.addError(
+                    "certificates", location, description + ": expired " + Cell.formatDuration(remaining.negated()) + " ago", advice);
+        } else if (remaining.compareTo(errorThreshold) < 0) {
+            findings.addError("certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
+        } else if (remaining.compareTo(WARNING_THRESHOLD) < 0) {
+            findings.addWarning("certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
         } else {
-            findings.ok("certificates", where, which + ": valid for " + left.toDays() + " more days");
+            findings.addOk("certificates", location, description + ": valid for " + remaining.toDays() + " more days");
         }
     }
 }

@@ -25,25 +25,25 @@ public final class ClusterCheck {
     private static final String VERSIONS = "versions";
 
     private final StatusReply status;
-    private final UnreachableMemberFindings silent;
+    private final UnreachableMemberFindings unreachable;
     private final Findings findings;
 
-    private ClusterCheck(StatusReply status, UnreachableMemberFindings silent, Findings findings) {
+    private ClusterCheck(StatusReply status, UnreachableMemberFindings unreachable, Findings findings) {
         this.status = status;
-        this.silent = silent;
+        this.unreachable = unreachable;
         this.findings = findings;
     }
 
-    static void run(StatusReply status, UnreachableMemberFindings silent, Findings findings) {
-        ClusterCheck check = new ClusterCheck(status, silent, findings);
+    static void run(StatusReply status, UnreachableMemberFindings unreachable, Findings findings) {
+        ClusterCheck check = new ClusterCheck(status, unreachable, findings);
         if (!hasCluster(status)) {
-            check.start();
+            check.reportPendingStartup();
             return;
         }
-        check.quorum();
-        check.members();
-        check.addresses();
-        check.versions();
+        check.checkQuorum();
+        check.checkMembers();
+        check.checkAddresses();
+        check.checkVersions();
     }
 
     /**
@@ -54,7 +54,7 @@ public final class ClusterCheck {
     }
 
     /** Returns an error message if several members claim to be the leader. */
-    public static Optional<String> severalLeaders(StatusReply status) {
+    public static Optional<String> multipleLeadersError(StatusReply status) {
         List<String> leaders = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
                 .filter(report -> report.getRole() == Role.LEADER)
@@ -68,18 +68,18 @@ public final class ClusterCheck {
     /**
      * Returns an error message if the cluster has enough members to tolerate a failure, but too few of them are voters.
      */
-    public static Optional<String> missingVotes(StatusReply status) {
+    public static Optional<String> tooFewVotersError(StatusReply status) {
         int voters = status.getQuorum().getVoters();
         int members = memberAddresses(status).size();
-        return ClusterConfiguration.lacksVotes(voters, members)
+        return ClusterConfiguration.hasTooFewVoters(voters, members)
                 ? Optional.of("only " + voters + " of " + members
                         + " members are voters, so the loss of one voter stops all pushes")
                 : Optional.empty();
     }
 
-    private void start() {
+    private void reportPendingStartup() {
         for (StatusReply.Row row : status.getMembersList()) {
-            findings.error(
+            findings.addError(
                     "start",
                     row.getReport().getMember().getName(),
                     row.getReport().getUnreadyBecause(),
@@ -87,59 +87,59 @@ public final class ClusterCheck {
         }
     }
 
-    private void quorum() {
+    private void checkQuorum() {
         QuorumSafety quorum = status.getQuorum();
-        int before = findings.size();
+        int sizeBefore = findings.size();
         boolean hasLeader = !status.getLeader().isEmpty();
-        if (!hasLeader && (silent.costTheMajority() || isElecting())) {
-            silent.addToVoters("no leader has a quorum");
+        if (!hasLeader && (unreachable.isQuorumLost() || isElectionLikely())) {
+            unreachable.addConsequenceToVoters("no leader has a quorum");
         } else if (!hasLeader) {
-            findings.error(
+            findings.addError(
                     QUORUM,
                     "cluster",
                     "no leader has a quorum, although a majority of the voters is running",
                     "check the alarms, the logs, and the network between the nodes");
         }
-        severalLeaders(status)
+        multipleLeadersError(status)
                 .ifPresent(
-                        problem -> findings.error(
+                        problem -> findings.addError(
                                 QUORUM,
                                 "cluster",
                                 problem,
                                 "if this persists, stop the node that has lost its member list, and replace it: member replace"));
         boolean isAtRisk = quorum.getVoters() > 1 && quorum.getTolerance() < 1;
-        String healthy = quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
+        String healthSummary = quorum.getSoundVoters() + " of " + quorum.getVoters() + " voters are healthy, "
                 + (quorum.getTolerance() < 0 ? "too few for a quorum" : "one more failure loses the quorum");
-        Optional<String> missingVotes = missingVotes(status);
-        if (missingVotes.isPresent()) {
-            findings.error(QUORUM, "cluster", missingVotes.get(), "promote the non-voters: member promote");
-        } else if (isAtRisk && (silent.costTheMajority() || areOnlySilentVotersUnhealthy())) {
-            silent.addToVoters(healthy);
+        Optional<String> tooFewVoters = tooFewVotersError(status);
+        if (tooFewVoters.isPresent()) {
+            findings.addError(QUORUM, "cluster", tooFewVoters.get(), "promote the non-voters: member promote");
+        } else if (isAtRisk && (unreachable.isQuorumLost() || areReachableVotersHealthy())) {
+            unreachable.addConsequenceToVoters(healthSummary);
         } else if (hasLeader && quorum.getTolerance() < 0) {
-            findings.error(
+            findings.addError(
                     QUORUM,
                     "cluster",
                     "there is a leader, but only " + quorum.getSoundVoters() + " of " + quorum.getVoters()
                             + " voters are healthy",
                     "resolve the members' problems; the cluster needs no recovery while it has a leader");
         } else if (isAtRisk) {
-            findings.error(
+            findings.addError(
                     QUORUM,
                     "cluster",
-                    healthy,
+                    healthSummary,
                     quorum.getVoters() == 2
                             ? "two voters tolerate no more failures than one; add a third: member add HOST --promote"
                             : "repair the unhealthy voters, or replace one: member replace");
         } else if (quorum.getVoters() % 2 == 0 && quorum.getVoters() > 0) {
-            findings.warning(
+            findings.addWarning(
                     QUORUM,
                     "cluster",
                     quorum.getVoters() + " voters tolerate no more failures than " + (quorum.getVoters() - 1),
                     "use three or five voters");
         }
         if (hasLeader && !isAtRisk) {
-            findings.okUnlessMoreThan(
-                    before,
+            findings.addOkIfNoNewFindings(
+                    sizeBefore,
                     QUORUM,
                     "cluster",
                     quorum.getVoters() == 1
@@ -152,38 +152,38 @@ public final class ClusterCheck {
      * Returns true if a voter is unreachable and no member has raised the {@code NO_LEADER} alarm yet. The unreachable
      * voter may then have been the leader until just now.
      */
-    private boolean isElecting() {
-        return silent.voters() > 0
+    private boolean isElectionLikely() {
+        return unreachable.voterCount() > 0
                 && status.getMembersList().stream()
                         .flatMap(row -> row.getReport().getAlarmsList().stream())
                         .noneMatch(alarm -> alarm.getKind() == AlarmKind.NO_LEADER);
     }
 
-    private boolean areOnlySilentVotersUnhealthy() {
+    private boolean areReachableVotersHealthy() {
         QuorumSafety quorum = status.getQuorum();
-        return silent.voters() > 0 && quorum.getSoundVoters() + silent.voters() == quorum.getVoters();
+        return unreachable.voterCount() > 0 && quorum.getSoundVoters() + unreachable.voterCount() == quorum.getVoters();
     }
 
-    private void members() {
+    private void checkMembers() {
         for (StatusReply.Row row : status.getMembersList()) {
             NodeReport report = row.getReport();
             String name = report.getMember().getName();
             if (report.getRole() == Role.WAITING) {
-                findings.warning("members", name, "it is waiting to be added", commandFor(report.getMember()));
+                findings.addWarning("members", name, "it is waiting to be added", commandToAdd(report.getMember()));
             } else if (report.getRole() == Role.NON_VOTER) {
-                findings.warning(
+                findings.addWarning(
                         "members", name, "it is a non-voter", "member promote " + name + ", once it has caught up");
             }
             if (report.getDrained()) {
-                findings.warning(
+                findings.addWarning(
                         "members", name, "it is drained", "undrain " + name + ", when the " + "maintenance is over");
             }
             for (Alarm alarm : report.getAlarmsList()) {
-                if (alarm.getKind() == AlarmKind.NO_LEADER && silent.costTheMajority()) {
-                    silent.addToVoters(name + " has the alarm NO_LEADER");
+                if (alarm.getKind() == AlarmKind.NO_LEADER && unreachable.isQuorumLost()) {
+                    unreachable.addConsequenceToVoters(name + " has the alarm NO_LEADER");
                     continue;
                 }
-                findings.error(
+                findings.addError(
                         "alarms",
                         alarm.getMember(),
                         alarm.getKind() + ": " + alarm.getDetail(),
@@ -192,15 +192,15 @@ public final class ClusterCheck {
         }
     }
 
-    private void addresses() {
-        int before = findings.size();
+    private void checkAddresses() {
+        int sizeBefore = findings.size();
         List<MemberAddress> members = memberAddresses(status);
         Map<String, String> owners = new HashMap<>();
         for (MemberAddress member : members) {
             for (String address : List.of(member.getRaftAddress(), member.getAdminAddress())) {
                 String other = owners.putIfAbsent(address, member.getName());
                 if (other != null) {
-                    findings.error(
+                    findings.addError(
                             ADDRESSES,
                             member.getName(),
                             address + " is also an address of " + other,
@@ -210,46 +210,46 @@ public final class ClusterCheck {
             }
         }
         List<MemberAddress> loopback = members.stream()
-                .filter(member -> Host.isLoopback(Host.of(member.getRaftAddress())))
+                .filter(member -> HostPorts.isLoopback(HostPorts.hostOf(member.getRaftAddress())))
                 .toList();
         if (members.size() > 1 && !loopback.isEmpty()) {
             boolean isMixed = loopback.size() < members.size();
             String names = loopback.stream().map(MemberAddress::getName).collect(Collectors.joining(", "));
             if (isMixed) {
-                findings.error(
+                findings.addError(
                         ADDRESSES,
                         names,
                         "its address is a loopback address, which other machines cannot reach",
                         "start it with --cluster.advertise-address, then run: member replace");
             } else {
-                findings.warning(
+                findings.addWarning(
                         ADDRESSES,
                         names,
                         "all members are on the same machine, and fail with it",
                         "use three machines; a single machine is only for testing");
             }
         }
-        findings.okUnlessMoreThan(before, ADDRESSES, "cluster", "each member has its own addresses");
+        findings.addOkIfNoNewFindings(sizeBefore, ADDRESSES, "cluster", "each member has its own addresses");
     }
 
-    private void versions() {
+    private void checkVersions() {
         Set<String> versions = new TreeSet<>();
         status.getMembersList().stream()
                 .map(row -> row.getReport().getVersion())
                 .filter(version -> !version.isEmpty())
                 .forEach(versions::add);
         if (versions.size() > 1) {
-            findings.warning(
+            findings.addWarning(
                     VERSIONS, "cluster", "members run " + String.join(" and ", versions), "finish the upgrade");
         } else if (!versions.isEmpty()) {
-            findings.ok(VERSIONS, "cluster", "all run " + versions.iterator().next());
+            findings.addOk(VERSIONS, "cluster", "all run " + versions.iterator().next());
         }
     }
 
-    private String commandFor(MemberAddress waiting) {
-        return JoiningNode.commandFor(
-                Member.of(waiting),
-                memberAddresses(status).stream().map(Member::of).toList());
+    private String commandToAdd(MemberAddress joiningNode) {
+        return JoiningNode.buildAddOrReplaceCommand(
+                Member.fromProto(joiningNode),
+                memberAddresses(status).stream().map(Member::fromProto).toList());
     }
 
     /**

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
                     + " scrapes the cluster. Changes nothing."
         })
 public final class DoctorCommand extends OnlineCommand {
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
+    private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(1);
 
     @Option(names = "--node", paramLabel = "NAME", description = "Check only this member.")
     private @Nullable String node;
@@ -78,46 +78,46 @@ public final class DoctorCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
         Findings findings = new Findings();
-        EndpointCheck reachable = new EndpointCheck(endpoints.addresses(), endpoints.upTo(CONNECT_MAX));
-        endpoints.prefer(reachable.open());
+        EndpointCheck endpointCheck = new EndpointCheck(endpoints.addresses(), endpoints.remainingTimeAtMost(CONNECT_TIMEOUT_MAX));
+        endpoints.moveToFront(endpointCheck.reachableEndpoints());
         Optional<StatusReply> status = Optional.empty();
-        Optional<RuntimeException> unanswered = Optional.empty();
+        Optional<RuntimeException> failure = Optional.empty();
         try {
             status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
         } catch (CliException | StatusRuntimeException e) {
-            unanswered = Optional.of(e); // rethrown after the findings are printed
+            failure = Optional.of(e); // rethrown after the findings are printed
         }
-        UnreachableMemberFindings silent =
+        UnreachableMemberFindings unreachable =
                 new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));
-        reachable.report(silent, findings);
+        endpointCheck.addFindings(unreachable, findings);
         List<DiagnoseReply> replies = List.of();
         try {
-            replies = status.map(found -> check(endpoints, found, silent, findings))
+            replies = status.map(reply -> checkClusterAndNodes(endpoints, reply, unreachable, findings))
                     .orElse(List.of());
         } catch (CliException e) {
-            unanswered = Optional.of(e);
+            failure = Optional.of(e);
         }
-        List<X509Certificate> caCerts = httpCaCerts == null ? List.of() : certificates("--http-ca-file", httpCaCerts);
+        List<X509Certificate> caCerts = httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
-                new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), silent, findings);
+                new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), unreachable, findings);
         for (String url : urls) {
-            http.run(url, endpoints.left().dividedBy(urls.size()));
+            http.run(url, endpoints.remainingTime().dividedBy(urls.size()));
         }
-        silent.report(findings);
+        unreachable.addFindings(findings);
         if (scrapeConfig != null) {
-            String text = read("--scrape-config", scrapeConfig);
-            ScrapeConfigCheck.run(text, cluster(status), ScrapeAuthCheck.ask(endpoints, replies, findings), findings);
+            String text = readTextFile("--scrape-config", scrapeConfig);
+            ScrapeConfigCheck.run(text, buildScrapedCluster(status), ScrapeAuthCheck.fromDiagnostics(endpoints, replies, findings), findings);
         }
-        show(showsAll || format() != OutputFormat.TABLE ? findings.report() : findings.problems());
-        if (unanswered.isPresent()) {
-            throw unanswered.get();
+        printReport(showsAll || format() != OutputFormat.TABLE ? findings.toFullReport() : findings.toProblemReport());
+        if (failure.isPresent()) {
+            throw failure.get();
         }
         return findings.hasError() ? ExitCode.FAILED : ExitCode.DONE;
     }
 
-    private List<DiagnoseReply> check(
-            Endpoints endpoints, StatusReply status, UnreachableMemberFindings silent, Findings findings) {
-        ClusterCheck.run(status, silent, findings);
+    private List<DiagnoseReply> checkClusterAndNodes(
+            Endpoints endpoints, StatusReply status, UnreachableMemberFindings unreachable, Findings findings) {
+        ClusterCheck.run(status, unreachable, findings);
         boolean hasCluster = ClusterCheck.hasCluster(status);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
@@ -129,20 +129,20 @@ public final class DoctorCommand extends OnlineCommand {
             throw new CliException(ExitCode.NOT_FOUND, "no member '" + node + "' responds");
         }
         // Query the members in parallel, so that an unresponsive node does not delay the others.
-        Map<String, CompletableFuture<DiagnoseReply>> asked = new LinkedHashMap<>();
+        Map<String, CompletableFuture<DiagnoseReply>> pendingReplies = new LinkedHashMap<>();
         for (String name : names) {
             DiagnoseRequest request =
                     DiagnoseRequest.newBuilder().setName(hasCluster ? name : "").build();
             AdminServiceBlockingStub stub = endpoints.stub();
-            asked.put(name, CompletableFuture.supplyAsync(() -> stub.diagnose(request)));
+            pendingReplies.put(name, CompletableFuture.supplyAsync(() -> stub.diagnose(request)));
         }
         List<DiagnoseReply> replies = new ArrayList<>();
-        asked.forEach((name, reply) -> {
+        pendingReplies.forEach((name, reply) -> {
             try {
-                NodeCheck.run(reply.join(), Instant.now(), silent, findings);
+                NodeCheck.run(reply.join(), Instant.now(), unreachable, findings);
                 replies.add(reply.join());
             } catch (CompletionException e) {
-                findings.unasked(name, String.valueOf(Status.fromThrowable(e).getDescription()));
+                findings.addDiagnosticsFailure(name, String.valueOf(Status.fromThrowable(e).getDescription()));
             }
         });
         BackupCheck.run(replies, findings);
@@ -150,12 +150,12 @@ public final class DoctorCommand extends OnlineCommand {
         return replies;
     }
 
-    private ScrapeConfigCheck.Cluster cluster(Optional<StatusReply> status) {
+    private ScrapeConfigCheck.ScrapedCluster buildScrapedCluster(Optional<StatusReply> status) {
         Set<String> hosts = status.map(StatusReply::getMembersList).orElse(List.of()).stream()
                 .map(row -> row.getReport().getMember().getRaftAddress())
                 .map(address -> address.substring(0, Math.max(0, address.lastIndexOf(':'))))
                 .collect(Collectors.toSet());
         int size = status.map(StatusReply::getMembersCount).orElse(1);
-        return new ScrapeConfigCheck.Cluster(hosts, size, scrapeJobs);
+        return new ScrapeConfigCheck.ScrapedCluster(hosts, size, scrapeJobs);
     }
 }

@@ -19,25 +19,25 @@ final class EndpointCheck {
      */
     EndpointCheck(List<String> endpoints, Duration timeout) {
         for (String endpoint : endpoints) {
-            problems.put(endpoint, PortCheck.problem(endpoint, timeout));
+            problems.put(endpoint, PortCheck.findConnectError(endpoint, timeout));
         }
     }
 
     /** Waits for the connection attempts, and returns the endpoints that accepted a connection. */
-    List<String> open() {
+    List<String> reachableEndpoints() {
         return problems.entrySet().stream()
                 .filter(each -> each.getValue().join().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    void report(UnreachableMemberFindings silent, Findings findings) {
-        problems.forEach((endpoint, asked) -> {
-            Optional<String> problem = asked.join();
+    void addFindings(UnreachableMemberFindings unreachable, Findings findings) {
+        problems.forEach((endpoint, probe) -> {
+            Optional<String> problem = probe.join();
             if (problem.isEmpty()) {
-                findings.ok("endpoints", endpoint, "it accepts connections");
-            } else if (!silent.takeEndpoint(endpoint)) {
-                findings.error(
+                findings.addOk("endpoints", endpoint, "it accepts connections");
+            } else if (!unreachable.tryAttributeEndpointFailure(endpoint)) {
+                findings.addError(
                         "endpoints",
                         endpoint,
                         problem.get(),

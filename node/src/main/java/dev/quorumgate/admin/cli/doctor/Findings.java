@@ -10,20 +10,20 @@ import java.util.Locale;
 
 /** Collects the results of the {@code doctor} checks, in insertion order. Not thread-safe. */
 public final class Findings {
-    private final List<Finding> all = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
 
-    public enum Level {
+    public enum Severity {
         OK(CellStyle.GOOD),
         WARNING(CellStyle.WARNING),
         ERROR(CellStyle.BAD);
 
-        private final CellStyle mood;
+        private final CellStyle style;
 
-        Level(CellStyle mood) {
-            this.mood = mood;
+        Severity(CellStyle style) {
+            this.style = style;
         }
 
-        private String word() {
+        private String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -32,101 +32,101 @@ public final class Findings {
      * One result of a {@code doctor} check.
      *
      * @param check the name of the check, such as "disk"
-     * @param where the subject of the finding, such as a member or a scrape job
+     * @param location the subject of the finding, such as a member or a scrape job
      * @param advice the suggested fix, or an empty string if no action is needed
      */
-    public record Finding(String check, Level level, String where, String what, String advice) {}
+    public record Finding(String check, Severity severity, String location, String message, String advice) {}
 
     /** Adds an error for a member whose diagnostics request failed. */
-    public void unasked(String member, String why) {
-        error(
+    public void addDiagnosticsFailure(String member, String reason) {
+        addError(
                 "members",
                 member,
-                "it does not respond to the diagnostics request: " + why,
+                "it does not respond to the diagnostics request: " + reason,
                 "try again, or call " + "only this member with --endpoints");
     }
 
-    void ok(String check, String where, String what) {
-        all.add(new Finding(check, Level.OK, where, what, ""));
+    void addOk(String check, String location, String message) {
+        findings.add(new Finding(check, Severity.OK, location, message, ""));
     }
 
-    void warning(String check, String where, String what, String advice) {
-        all.add(new Finding(check, Level.WARNING, where, what, advice));
+    void addWarning(String check, String location, String message, String advice) {
+        findings.add(new Finding(check, Severity.WARNING, location, message, advice));
     }
 
-    void error(String check, String where, String what, String advice) {
-        all.add(new Finding(check, Level.ERROR, where, what, advice));
+    void addError(String check, String location, String message, String advice) {
+        findings.add(new Finding(check, Severity.ERROR, location, message, advice));
     }
 
     /**
      * Adds an OK finding, unless the check has already added other findings.
      *
-     * @param before the value of {@link #size} when the check started
+     * @param sizeBefore the value of {@link #size} when the check started
      */
-    void okUnlessMoreThan(int before, String check, String where, String what) {
-        if (all.size() == before) {
-            ok(check, where, what);
+    void addOkIfNoNewFindings(int sizeBefore, String check, String location, String message) {
+        if (findings.size() == sizeBefore) {
+            addOk(check, location, message);
         }
     }
 
     int size() {
-        return all.size();
+        return findings.size();
     }
 
-    public List<Finding> all() {
-        return List.copyOf(all);
+    public List<Finding> toList() {
+        return List.copyOf(findings);
     }
 
     public boolean hasError() {
-        return all.stream().anyMatch(each -> each.level == Level.ERROR);
+        return findings.stream().anyMatch(finding -> finding.severity == Severity.ERROR);
     }
 
     /**
      * Returns a report of the errors, followed by the warnings. The report is not a table, because an advice column
      * would not fit on the screen.
      */
-    Report problems() {
+    Report toProblemReport() {
         Report report = new Report();
-        all.stream()
-                .filter(each -> each.level != Level.OK)
-                .sorted(Comparator.comparing(Finding::level).reversed())
-                .forEach(each -> report.fact(
-                        each.check,
-                        Cell.of(each.level.word() + "  " + each.where + ": " + each.what + "\nwhat to do: "
-                                        + each.advice)
-                                .in(each.level.mood)));
-        return withCounts(report);
+        findings.stream()
+                .filter(finding -> finding.severity != Severity.OK)
+                .sorted(Comparator.comparing(Finding::severity).reversed())
+                .forEach(finding -> report.addField(
+                        finding.check,
+                        Cell.of(finding.severity.lowerCaseName() + "  " + finding.location + ": " + finding.message + "\nwhat to do: "
+                                        + finding.advice)
+                                .withStyle(finding.severity.style)));
+        return addCounts(report);
     }
 
-    private Report withCounts(Report report) {
-        long errors = count(Level.ERROR);
-        long warnings = count(Level.WARNING);
-        return report.fact("errors", Cell.of(errors).in(errors == 0 ? CellStyle.GOOD : CellStyle.BAD))
-                .fact("warnings", Cell.of(warnings).in(warnings == 0 ? CellStyle.GOOD : CellStyle.WARNING))
-                .fact("passed", Cell.of(count(Level.OK)));
+    private Report addCounts(Report report) {
+        long errors = count(Severity.ERROR);
+        long warnings = count(Severity.WARNING);
+        return report.addField("errors", Cell.of(errors).withStyle(errors == 0 ? CellStyle.GOOD : CellStyle.BAD))
+                .addField("warnings", Cell.of(warnings).withStyle(warnings == 0 ? CellStyle.GOOD : CellStyle.WARNING))
+                .addField("passed", Cell.of(count(Severity.OK)));
     }
 
     /** Returns a report with a table of all findings. */
-    public Report report() {
-        Report report = withCounts(new Report());
-        Report.Section section = report.section("findings")
-                .column("check")
-                .column("result")
-                .column("where")
-                .column("what", "FOUND")
-                .column("advice", "WHAT TO DO");
-        for (Finding each : all) {
-            section.row(
-                    Cell.of(each.check),
-                    Cell.of(each.level.word()).in(each.level.mood),
-                    Cell.of(each.where),
-                    Cell.of(each.what),
-                    Cell.of(each.advice));
+    public Report toFullReport() {
+        Report report = addCounts(new Report());
+        Report.Section section = report.addSection("findings")
+                .addColumn("check")
+                .addColumn("result")
+                .addColumn("where")
+                .addColumn("what", "FOUND")
+                .addColumn("advice", "WHAT TO DO");
+        for (Finding finding : findings) {
+            section.addRow(
+                    Cell.of(finding.check),
+                    Cell.of(finding.severity.lowerCaseName()).withStyle(finding.severity.style),
+                    Cell.of(finding.location),
+                    Cell.of(finding.message),
+                    Cell.of(finding.advice));
         }
         return report;
     }
 
-    private long count(Level level) {
-        return all.stream().filter(each -> each.level == level).count();
+    private long count(Severity severity) {
+        return findings.stream().filter(finding -> finding.severity == severity).count();
     }
 }

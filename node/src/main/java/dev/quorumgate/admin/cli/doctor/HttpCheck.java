@@ -34,22 +34,22 @@ final class HttpCheck {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
     private static final int UNAVAILABLE = 503;
-    private static final Pattern CERTIFICATE_WANTED =
+    private static final Pattern CLIENT_CERT_ALERT =
             Pattern.compile("Received fatal alert: (bad_certificate|certificate_required)");
 
     /** Without a required client certificate, nginx completes the handshake and returns 400 with this message. */
-    private static final String NGINX_CERTIFICATE_WANTED = "No required SSL certificate was sent";
+    private static final String NGINX_CLIENT_CERT_ERROR = "No required SSL certificate was sent";
 
     /**
      * The number of requests per URL. If a load balancer picks randomly among five nodes, a given node is missed in one
      * of 800 runs.
      */
-    private static final int REQUESTS = 30;
+    private static final int REQUESTS_MAX = 30;
 
-    private final SSLContext trust;
+    private final SSLContext tlsContext;
     private final List<X509Certificate> caCerts;
     private final String clusterId;
-    private final UnreachableMemberFindings silent;
+    private final UnreachableMemberFindings unreachable;
     private final Findings findings;
 
     /**
@@ -58,12 +58,12 @@ final class HttpCheck {
      * @param caCerts the trusted CAs for {@code https}, or an empty list for the system trust store
      * @param clusterId the expected cluster ID, or an empty string if it is unknown
      */
-    HttpCheck(List<X509Certificate> caCerts, String clusterId, UnreachableMemberFindings silent, Findings findings)
+    HttpCheck(List<X509Certificate> caCerts, String clusterId, UnreachableMemberFindings unreachable, Findings findings)
             throws GeneralSecurityException {
-        this.trust = caCerts.isEmpty() ? SSLContext.getDefault() : CaCertificates.clientContext(caCerts);
+        this.tlsContext = caCerts.isEmpty() ? SSLContext.getDefault() : CaCertificates.newClientContext(caCerts);
         this.caCerts = caCerts;
         this.clusterId = clusterId;
-        this.silent = silent;
+        this.unreachable = unreachable;
         this.findings = findings;
     }
 
@@ -74,19 +74,19 @@ final class HttpCheck {
      */
     void run(String url, Duration maxWait) throws InterruptedException {
         try {
-            check(url, HttpRequests.to(URI.create(url.replaceAll("/+$", "") + "/-/ready")), maxWait);
+            checkReadiness(url, HttpRequests.newBuilder(URI.create(url.replaceAll("/+$", "") + "/-/ready")), maxWait);
         } catch (UnknownHostException e) {
-            findings.error("http", url, "cannot connect: " + e.getMessage(), "use another host name or the IP address");
+            findings.addError("http", url, "cannot connect: " + e.getMessage(), "use another host name or the IP address");
         } catch (IllegalArgumentException e) {
-            findings.error("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
+            findings.addError("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
         }
     }
 
-    private void check(String url, HttpRequest.Builder request, Duration maxWait) throws InterruptedException {
-        Optional<String> proxy = JvmProxy.adviceForHttp(request.build().uri());
-        long begun = System.nanoTime();
+    private void checkReadiness(String url, HttpRequest.Builder request, Duration maxWait) throws InterruptedException {
+        Optional<String> proxyAdvice = JvmProxy.adviceForHttp(request.build().uri());
+        long startNanos = System.nanoTime();
         try {
-            HttpResponse<String> response = send(trust, request, maxWait);
+            HttpResponse<String> response = send(tlsContext, request, maxWait);
             Optional<SSLSession> session = response.sslSession();
             if (session.isPresent()) {
                 checkCertificate(
@@ -95,25 +95,25 @@ final class HttpCheck {
                                 .map(X509Certificate.class::cast)
                                 .toList());
             }
-            Set<String> foreign = foreignNodes(request, response, begun + maxWait.toNanos() / 2);
-            if (!foreign.isEmpty()) {
-                findings.error(
+            Set<String> foreignNodes = findOtherClusterNodes(request, response, startNanos + maxWait.toNanos() / 2);
+            if (!foreignNodes.isEmpty()) {
+                findings.addError(
                         "http",
                         url,
-                        "it leads to another cluster: " + String.join(", ", foreign),
+                        "it leads to another cluster: " + String.join(", ", foreignNodes),
                         "this cluster does not get the pushes to that node; stop the node, or take it out of the load balancer");
             } else if (response.statusCode() == OK) {
-                findings.ok("http", url, "it is ready");
-            } else if (response.body().contains(NGINX_CERTIFICATE_WANTED)) {
-                needsClientCertificate(url);
+                findings.addOk("http", url, "it is ready");
+            } else if (response.body().contains(NGINX_CLIENT_CERT_ERROR)) {
+                warnClientCertRequired(url);
             } else if (response.statusCode() == UNAUTHORIZED) {
-                findings.warning(
+                findings.addWarning(
                         "http",
                         url,
                         "it responds, but /-/ready needs a password",
                         "check it with curl -u; health checks need the password too, unless --web.public-health is true");
             } else {
-                findings.error(
+                findings.addError(
                         "http",
                         url,
                         "/-/ready returns " + response.statusCode() + ": "
@@ -121,10 +121,10 @@ final class HttpCheck {
                         (response.statusCode() == UNAVAILABLE
                                         ? "clients get 503 from it; a load balancer that checks /-/ready avoids it"
                                         : "check the URL: its scheme (http or https), its port, and any --web.route-prefix")
-                                + proxy.map(advice -> "; " + advice).orElse(""));
+                                + proxyAdvice.map(advice -> "; " + advice).orElse(""));
             }
         } catch (IOException e) {
-            unanswered(url, e, proxy, maxWait.dividedBy(2));
+            reportRequestFailure(url, e, proxyAdvice, maxWait.dividedBy(2));
         }
     }
 
@@ -135,7 +135,7 @@ final class HttpCheck {
     private void checkCertificate(String url, List<X509Certificate> chain) {
         X509Certificate served = CertificateChain.of(chain, caCerts).firstToExpire();
         new CertificateCheck(url, Instant.now(), findings)
-                .served(
+                .checkServedCertificate(
                         served.getSubjectX500Principal().getName(),
                         served.getNotBefore().toInstant(),
                         served.getNotAfter().toInstant());
@@ -148,9 +148,9 @@ final class HttpCheck {
     private void probeCertificate(String url, Duration maxWait) throws InterruptedException {
         CertificateProbe probe = new CertificateProbe();
         try {
-            send(probe.context(), HttpRequests.to(URI.create(url)), maxWait);
+            send(probe.newClientContext(), HttpRequests.newBuilder(URI.create(url)), maxWait);
         } catch (IOException | GeneralSecurityException expected) {
-            probe.chain().ifPresent(served -> checkCertificate(url, served));
+            probe.serverChain().ifPresent(served -> checkCertificate(url, served));
         }
     }
 
@@ -158,22 +158,22 @@ final class HttpCheck {
      * Returns the nodes of other clusters that respond to the request. Sends the request repeatedly, because a load
      * balancer may route it to a different node each time.
      */
-    private Set<String> foreignNodes(HttpRequest.Builder request, HttpResponse<String> first, long deadlineNanos)
+    private Set<String> findOtherClusterNodes(HttpRequest.Builder request, HttpResponse<String> firstResponse, long deadlineNanos)
             throws InterruptedException {
-        Set<String> foreign = new TreeSet<>();
-        foreignNode(first).ifPresent(foreign::add);
-        for (int i = 1; i < REQUESTS && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0; i++) {
+        Set<String> foreignNodes = new TreeSet<>();
+        describeIfOtherCluster(firstResponse).ifPresent(foreignNodes::add);
+        for (int i = 1; i < REQUESTS_MAX && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0; i++) {
             try {
-                foreignNode(send(trust, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
-                        .ifPresent(foreign::add);
+                describeIfOtherCluster(send(tlsContext, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
+                        .ifPresent(foreignNodes::add);
             } catch (IOException e) {
                 break; // the other checks report a member that is down
             }
         }
-        return foreign;
+        return foreignNodes;
     }
 
-    private Optional<String> foreignNode(HttpResponse<String> response) {
+    private Optional<String> describeIfOtherCluster(HttpResponse<String> response) {
         String node = response.headers().firstValue(MembershipHeaders.NODE).orElse("");
         return response.headers()
                 .firstValue(MembershipHeaders.CLUSTER_ID)
@@ -191,34 +191,34 @@ final class HttpCheck {
                 .send(request.timeout(maxWait).build(), BodyHandlers.ofString());
     }
 
-    private void needsClientCertificate(String url) {
-        findings.warning("http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+    private void warnClientCertRequired(String url) {
+        findings.addWarning("http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
     }
 
-    private void unanswered(String url, IOException failure, Optional<String> proxy, Duration probeWait)
+    private void reportRequestFailure(String url, IOException failure, Optional<String> proxyAdvice, Duration probeWait)
             throws InterruptedException {
-        if (CERTIFICATE_WANTED
-                .matcher(String.valueOf(Futures.root(failure).getMessage()))
+        if (CLIENT_CERT_ALERT
+                .matcher(String.valueOf(Futures.rootCause(failure).getMessage()))
                 .find()) {
-            needsClientCertificate(url);
+            warnClientCertRequired(url);
             probeCertificate(url, probeWait);
-        } else if (Futures.root(failure) instanceof CertificateExpiredException expired) {
-            findings.error(
+        } else if (Futures.rootCause(failure) instanceof CertificateExpiredException expired) {
+            findings.addError(
                     "http",
                     url,
                     "its certificate has expired: " + expired.getMessage(),
                     CertificateCheck.SERVED_ADVICE);
         } else if (failure instanceof SSLException) {
-            findings.error(
+            findings.addError(
                     "http",
                     url,
                     "no TLS connection: " + failure.getMessage(),
                     "set --http-ca-file to the CA that signed its certificate; without TLS use http://. If it requires a client certificate, check it with curl --cert");
             probeCertificate(url, probeWait);
-        } else if (proxy.isPresent()) {
-            findings.error("http", url, "no response: " + failure, proxy.get());
-        } else if (!silent.takeUrl(url, URI.create(url).getRawAuthority().replaceAll(".*@|:\\d*$", ""))) {
-            findings.error(
+        } else if (proxyAdvice.isPresent()) {
+            findings.addError("http", url, "no response: " + failure, proxyAdvice.get());
+        } else if (!unreachable.tryAttributeUrlFailure(url, URI.create(url).getRawAuthority().replaceAll(".*@|:\\d*$", ""))) {
+            findings.addError(
                     "http",
                     url,
                     "no response: " + failure,

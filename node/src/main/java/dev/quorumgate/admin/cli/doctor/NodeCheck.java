@@ -23,11 +23,11 @@ final class NodeCheck {
      */
     private static final long FILES_MIN = 1024;
 
-    private static final long FILES_ADVISED = 8192;
+    private static final long FILES_RECOMMENDED = 8192;
     private static final Duration CLOCK_OFFSET_MAX = Duration.ofMillis(500);
 
-    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
-    private static final Map<String, String> DOUBTFUL = Map.of(
+    private static final Set<String> IN_MEMORY_FILE_SYSTEMS = Set.of("tmpfs", "ramfs");
+    private static final Map<String, String> FILE_SYSTEM_WARNINGS = Map.of(
             "overlay", "it is a container's writable layer, and is deleted with the container",
             "nfs", "a network file system may lose synced data and locks",
             "nfs4", "a network file system may lose synced data and locks",
@@ -42,7 +42,7 @@ final class NodeCheck {
     private final Findings findings;
 
     /** The results of this node's connection probes to its peers, excluding unreachable members. */
-    private final List<DiagnoseReply.Reach> reached = new ArrayList<>();
+    private final List<DiagnoseReply.Reach> peerProbes = new ArrayList<>();
 
     private NodeCheck(DiagnoseReply reply, Instant now, Findings findings) {
         this.reply = reply;
@@ -51,138 +51,138 @@ final class NodeCheck {
         this.findings = findings;
     }
 
-    static void run(DiagnoseReply reply, Instant now, UnreachableMemberFindings silent, Findings findings) {
+    static void run(DiagnoseReply reply, Instant now, UnreachableMemberFindings unreachable, Findings findings) {
         NodeCheck check = new NodeCheck(reply, now, findings);
-        for (DiagnoseReply.Reach reach : reply.getReachList()) {
-            if (!silent.takeReach(check.name, reach)) {
-                check.reached.add(reach);
+        for (DiagnoseReply.Reach probe : reply.getReachList()) {
+            if (!unreachable.tryAttributeProbe(check.name, probe)) {
+                check.peerProbes.add(probe);
             }
         }
         reply.getFlagWarningsList()
                 .forEach(warning ->
-                        findings.warning("flags", check.name, warning, "correct the flags, and restart the node"));
-        check.ports();
-        check.clocks();
-        check.disk();
-        check.memory();
-        check.java();
-        check.timeZones();
-        check.files();
-        check.certificates();
+                        findings.addWarning("flags", check.name, warning, "correct the flags, and restart the node"));
+        check.checkPeerPorts();
+        check.checkClockSkew();
+        check.checkDisk();
+        check.checkMemory();
+        check.checkAotCache();
+        check.checkTimeZoneData();
+        check.checkFileLimit();
+        check.checkCertificates();
     }
 
-    private void ports() {
-        int before = findings.size();
-        for (DiagnoseReply.Reach reach : reached) {
-            if (!reach.getProblem().isEmpty()) {
-                findings.error(
+    private void checkPeerPorts() {
+        int sizeBefore = findings.size();
+        for (DiagnoseReply.Reach probe : peerProbes) {
+            if (!probe.getProblem().isEmpty()) {
+                findings.addError(
                         "ports",
-                        name + " to " + reach.getMember(),
-                        reach.getAddress() + ": " + reach.getProblem(),
-                        reach.getUnresolved()
+                        name + " to " + probe.getMember(),
+                        probe.getAddress() + ": " + probe.getProblem(),
+                        probe.getUnresolved()
                                 ? "fix DNS resolution on " + name
                                         + " before you restart it; until then, it uses the last good address"
-                                : "is " + reach.getMember()
+                                : "is " + probe.getMember()
                                         + " running, does it listen there, and do all firewalls allow connections from "
                                         + name + "?");
             }
         }
-        if (!reached.isEmpty()) {
-            findings.okUnlessMoreThan(before, "ports", name, "it reaches all ports of " + others());
+        if (!peerProbes.isEmpty()) {
+            findings.addOkIfNoNewFindings(sizeBefore, "ports", name, "it reaches all ports of " + describeProbedPeers());
         }
     }
 
-    private void clocks() {
-        int before = findings.size();
-        for (DiagnoseReply.Reach reach : reached) {
-            long millis = reach.getClockOffsetMillis();
-            if (Math.abs(millis) > CLOCK_OFFSET_MAX.toMillis()) {
-                findings.error(
+    private void checkClockSkew() {
+        int sizeBefore = findings.size();
+        for (DiagnoseReply.Reach probe : peerProbes) {
+            long offsetMillis = probe.getClockOffsetMillis();
+            if (Math.abs(offsetMillis) > CLOCK_OFFSET_MAX.toMillis()) {
+                findings.addError(
                         "clocks",
-                        name + " and " + reach.getMember(),
-                        "the clock of " + reach.getMember() + " is "
-                                + Cell.describe(Duration.ofMillis(Math.abs(millis)))
-                                + (millis > 0 ? " ahead" : " behind"),
+                        name + " and " + probe.getMember(),
+                        "the clock of " + probe.getMember() + " is "
+                                + Cell.formatDuration(Duration.ofMillis(Math.abs(offsetMillis)))
+                                + (offsetMillis > 0 ? " ahead" : " behind"),
                         "synchronize both with NTP; push times come from the leader's clock");
             }
         }
-        if (!reached.isEmpty()) {
-            findings.okUnlessMoreThan(before, "clocks", name, "in sync with " + others());
+        if (!peerProbes.isEmpty()) {
+            findings.addOkIfNoNewFindings(sizeBefore, "clocks", name, "in sync with " + describeProbedPeers());
         }
     }
 
-    private String others() {
-        return reached.size() == reply.getReachCount() ? "the other members" : "the members that respond";
+    private String describeProbedPeers() {
+        return peerProbes.size() == reply.getReachCount() ? "the other members" : "the members that respond";
     }
 
-    private void disk() {
-        int before = findings.size();
+    private void checkDisk() {
+        int sizeBefore = findings.size();
         NodeReport report = reply.getReport();
         long free = report.getDiskFreeBytes();
         long reserve = report.getDiskReserveBytes();
-        String room = ByteCount.formatPrecisely(free) + " of " + ByteCount.formatPrecisely(report.getDiskTotalBytes())
+        String spaceSummary = ByteCount.formatPrecisely(free) + " of " + ByteCount.formatPrecisely(report.getDiskTotalBytes())
                 + " are free at '" + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
         String advice = "free some space, or stop the node and move the data to a larger disk (--storage.path)";
         if (free < reserve) {
-            findings.error("disk", name, room + ", less than --storage.reserve", advice);
+            findings.addError("disk", name, spaceSummary + ", less than --storage.reserve", advice);
         } else if (free < 4 * reserve) {
-            findings.warning(
+            findings.addWarning(
                     "disk",
                     name,
-                    room + "; below " + ByteCount.formatPrecisely(reserve) + " pushes are rejected",
+                    spaceSummary + "; below " + ByteCount.formatPrecisely(reserve) + " pushes are rejected",
                     advice);
         }
-        if (IN_MEMORY.contains(reply.getStorageKind())) {
-            findings.error(
+        if (IN_MEMORY_FILE_SYSTEMS.contains(reply.getStorageKind())) {
+            findings.addError(
                     "disk",
                     name,
                     "'" + reply.getStoragePath() + "' is " + reply.getStorageKind()
                             + ": it is in memory, and does not survive a restart",
                     "put --storage.path on a disk");
         }
-        String doubt = DOUBTFUL.get(reply.getStorageKind());
-        if (doubt != null) {
-            findings.warning(
+        String warning = FILE_SYSTEM_WARNINGS.get(reply.getStorageKind());
+        if (warning != null) {
+            findings.addWarning(
                     "disk",
                     name,
-                    "'" + reply.getStoragePath() + "' is " + reply.getStorageKind() + ": " + doubt,
+                    "'" + reply.getStoragePath() + "' is " + reply.getStorageKind() + ": " + warning,
                     "put --storage.path on a local disk or on a volume");
         }
-        findings.okUnlessMoreThan(before, "disk", name, room);
+        findings.addOkIfNoNewFindings(sizeBefore, "disk", name, spaceSummary);
     }
 
-    private void memory() {
+    private void checkMemory() {
         NodeReport report = reply.getReport();
         if (reply.getHeapHolders().isEmpty()) {
             return; // older versions do not report heap usage
         }
-        String found = "its heap is " + ByteCount.formatPrecisely(report.getHeapBytes()) + "; estimated usage: "
+        String summary = "its heap is " + ByteCount.formatPrecisely(report.getHeapBytes()) + "; estimated usage: "
                 + reply.getHeapHolders();
         if (report.getHeapIsTight()) {
-            findings.warning(
+            findings.addWarning(
                     "memory",
                     name,
-                    found + "; the heap is so full that the trash, OTLP senders and idempotency keys have less space",
+                    summary + "; the heap is so full that the trash, OTLP senders and idempotency keys have less space",
                     "delete groups or series, or give all members more memory (" + Alarm.HEAP_SETTING + ")");
         } else {
-            findings.ok("memory", name, found);
+            findings.addOk("memory", name, summary);
         }
     }
 
-    private void java() {
+    private void checkAotCache() {
         if (reply.getJavaProfile().isEmpty()) {
             return;
         }
-        String found = "Java " + reply.getJavaVersion() + ", profile " + reply.getJavaProfile();
+        String summary = "Java " + reply.getJavaVersion() + ", profile " + reply.getJavaProfile();
         if (reply.getUsesJavaCache()) {
-            findings.ok("java", name, found + ", with its AOT cache");
+            findings.addOk("java", name, summary + ", with its AOT cache");
         } else if (reply.getJavaCacheFile().isEmpty()) {
-            findings.ok("java", name, found + ", without an AOT cache");
+            findings.addOk("java", name, summary + ", without an AOT cache");
         } else {
-            findings.warning(
+            findings.addWarning(
                     "java",
                     name,
-                    found + "; the JVM has rejected its AOT cache '" + reply.getJavaCacheFile()
+                    summary + "; the JVM has rejected its AOT cache '" + reply.getJavaCacheFile()
                             + "', so startup and the first burst of pushes are slower",
                     "if the package was copied without preserving file modification times,"
                             + " unpack it again or run 'quorumgate prepare'; with a Java agent or a flight recording, this is expected;"
@@ -190,20 +190,20 @@ final class NodeCheck {
         }
     }
 
-    private void timeZones() {
+    private void checkTimeZoneData() {
         List<String> zones = reply.getScheduleZonesList();
         if (zones.isEmpty()) {
             return;
         }
         if (reply.getSystemTzdataVersion().compareTo(reply.getJavaTzdataVersion()) <= 0) {
-            findings.ok(
+            findings.addOk(
                     "time zones",
                     name,
                     "its JRE has time zone data " + reply.getJavaTzdataVersion()
                             + ", and no newer data was found on its operating system");
             return;
         }
-        findings.warning(
+        findings.addWarning(
                 "time zones",
                 name,
                 "its JRE has time zone data " + reply.getJavaTzdataVersion() + ", but its operating system has "
@@ -212,34 +212,34 @@ final class NodeCheck {
                         + " then restart the node");
     }
 
-    private void files() {
+    private void checkFileLimit() {
         long limit = reply.getFileLimit();
-        String found = reply.getFilesOpen() + " files are open, the limit is " + limit + "";
+        String summary = reply.getFilesOpen() + " files are open, the limit is " + limit + "";
         String advice = "raise the limit: LimitNOFILE=65536 in the systemd unit, or ulimit -n";
         if (limit <= 0) {
-            findings.warning("file limit", name, "the system does not report it", "check ulimit -n");
+            findings.addWarning("file limit", name, "the system does not report it", "check ulimit -n");
         } else if (limit < FILES_MIN || reply.getFilesOpen() > limit / 10 * 9) {
-            findings.error("file limit", name, found, advice);
-        } else if (limit < FILES_ADVISED) {
-            findings.warning("file limit", name, found + "; each client connection needs a file descriptor", advice);
+            findings.addError("file limit", name, summary, advice);
+        } else if (limit < FILES_RECOMMENDED) {
+            findings.addWarning("file limit", name, summary + "; each client connection needs a file descriptor", advice);
         } else {
-            findings.ok("file limit", name, found);
+            findings.addOk("file limit", name, summary);
         }
     }
 
-    private void certificates() {
+    private void checkCertificates() {
         for (DiagnoseReply.CertificateInfo certificate : reply.getCertificatesList()) {
-            String which = certificate.getUse() + " '" + certificate.getFile() + "', " + certificate.getSubject();
-            String host = certificate.getMissingHost();
-            if (host.isEmpty()) {
-                Instant end = Instant.ofEpochSecond(certificate.getNotAfterSeconds());
-                new CertificateCheck(name, now, findings).ofNode(which, end);
+            String description = certificate.getUse() + " '" + certificate.getFile() + "', " + certificate.getSubject();
+            String missingHost = certificate.getMissingHost();
+            if (missingHost.isEmpty()) {
+                Instant notAfter = Instant.ofEpochSecond(certificate.getNotAfterSeconds());
+                new CertificateCheck(name, now, findings).checkNodeCertificate(description, notAfter);
             } else {
-                findings.error(
+                findings.addError(
                         "certificates",
                         name,
-                        which + ": it is not valid for " + host + ", so the other members reject this node",
-                        "copy the directory created by 'quorumgate tls node " + host
+                        description + ": it is not valid for " + missingHost + ", so the other members reject this node",
+                        "copy the directory created by 'quorumgate tls node " + missingHost
                                 + "' to this machine; no restart is needed");
             }
         }

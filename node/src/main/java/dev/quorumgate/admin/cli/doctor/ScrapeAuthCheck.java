@@ -24,20 +24,20 @@ import java.util.stream.Collectors;
  * @param users the basic auth users that are configured on any node
  */
 record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
-    static final ScrapeAuthCheck OPEN = new ScrapeAuthCheck(false, Set.of(), Rules.NONE);
+    static final ScrapeAuthCheck UNRESTRICTED = new ScrapeAuthCheck(false, Set.of(), Rules.NONE);
 
-    private static final String BASIC_AUTH =
+    private static final String BASIC_AUTH_ADVICE =
             "basic_auth: {username: USER, password_file: FILE}, with a user from --web.config.file";
 
     /** Creates the check from the nodes' diagnostics. Also fetches the rules if they have an access section. */
-    static ScrapeAuthCheck ask(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
+    static ScrapeAuthCheck fromDiagnostics(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
         if (replies.stream().noneMatch(DiagnoseReply::hasLogins)) {
-            findings.warning(
+            findings.addWarning(
                     CHECK,
                     "file",
                     "the scrape jobs' credentials were not checked, because no node has reported its users",
                     "run 'doctor' again when a node of this version responds");
-            return OPEN;
+            return UNRESTRICTED;
         }
         return new ScrapeAuthCheck(
                 replies.stream()
@@ -47,18 +47,18 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
                         .flatMap(reply -> reply.getLogins().getUsersList().stream())
                         .collect(Collectors.toSet()),
                 replies.stream().anyMatch(reply -> reply.getAccessUsersCount() > 0)
-                        ? rules(endpoints, findings)
+                        ? fetchRules(endpoints, findings)
                         : Rules.NONE);
     }
 
-    private static Rules rules(Endpoints endpoints, Findings findings) {
+    private static Rules fetchRules(Endpoints endpoints, Findings findings) {
         try {
             return RulesParser.parse(endpoints
                     .stub()
                     .getRules(GetRulesRequest.getDefaultInstance())
                     .getText());
         } catch (CliException | StatusRuntimeException | InvalidRulesException e) {
-            findings.warning(
+            findings.addWarning(
                     CHECK,
                     "file",
                     "the scrape jobs' permissions were not checked, because the rules could not be read",
@@ -67,44 +67,44 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
         }
     }
 
-    void check(ScrapeJob job, String where, Findings findings) {
+    void checkJob(ScrapeJob job, String location, Findings findings) {
         // Skip jobs that scrape pushed metrics, because they may target a load balancer with a different scheme.
-        if (usesTls && !job.usesTls() && !job.takesPushed()) {
-            findings.error(CHECK, where, "the nodes use TLS, and the job does not", "scheme: https");
+        if (usesTls && !job.usesTls() && !job.scrapesPushedMetrics()) {
+            findings.addError(CHECK, location, "the nodes use TLS, and the job does not", "scheme: https");
         }
         if (!users.isEmpty()) {
-            checkLogin(job, where, findings);
+            checkBasicAuth(job, location, findings);
         } else if (!job.hasCertificate()) {
-            checkPermission(job, List.of(), where, findings);
+            checkPermission(job, List.of(), location, findings);
         }
     }
 
-    private void checkLogin(ScrapeJob job, String where, Findings findings) {
-        Optional<String> user = job.login().flatMap(ScrapeJob.Login::user);
-        if (job.login().filter(ScrapeJob.Login::hasPassword).isEmpty()) {
-            findings.error(
+    private void checkBasicAuth(ScrapeJob job, String location, Findings findings) {
+        Optional<String> user = job.basicAuth().flatMap(ScrapeJob.BasicAuth::user);
+        if (job.basicAuth().filter(ScrapeJob.BasicAuth::hasPassword).isEmpty()) {
+            findings.addError(
                     CHECK,
-                    where,
+                    location,
                     "the nodes require basic auth, and the job has no credentials: scrapes get 401",
-                    BASIC_AUTH);
+                    BASIC_AUTH_ADVICE);
         } else if (user.isPresent() && !users.contains(user.get())) {
-            findings.error(CHECK, where, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH);
+            findings.addError(CHECK, location, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH_ADVICE);
         } else {
-            user.ifPresent(name -> checkPermission(job, List.of(name), where, findings));
+            user.ifPresent(name -> checkPermission(job, List.of(name), location, findings));
         }
     }
 
-    private void checkPermission(ScrapeJob job, List<String> userNames, String where, Findings findings) {
+    private void checkPermission(ScrapeJob job, List<String> userNames, String location, Findings findings) {
         Permissions permissions = Permissions.of(rules, userNames);
         String client = userNames.isEmpty() ? "an anonymous client" : "the user \"" + userNames.get(0) + "\"";
         String advice = "add {user: '" + (userNames.isEmpty() ? "*" : userNames.get(0))
                 + "', may: [scrape]} to the access section of the rules";
-        if (permissions.denialForAny(Permission.SCRAPE).isPresent()) {
-            findings.error(CHECK, where, client + " lacks the permission \"scrape\": scrapes get 403", advice);
-        } else if (job.takesNodes() && !permissions.mayAll(Permission.SCRAPE)) {
-            findings.error(
+        if (permissions.checkForAnyGroup(Permission.SCRAPE).isPresent()) {
+            findings.addError(CHECK, location, client + " lacks the permission \"scrape\": scrapes get 403", advice);
+        } else if (job.scrapesNodeMetrics() && !permissions.isAllowedForAll(Permission.SCRAPE)) {
+            findings.addError(
                     CHECK,
-                    where,
+                    location,
                     client + " may scrape only some groups, so the job does not get the nodes' own metrics",
                     advice);
         }

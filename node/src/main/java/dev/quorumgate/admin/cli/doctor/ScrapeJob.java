@@ -14,94 +14,94 @@ import org.jspecify.annotations.Nullable;
  * The settings of a Prometheus scrape job that {@code doctor} checks.
  *
  * @param targets the targets in {@code static_configs}
- * @param isDiscovered true if service discovery may add more targets
- * @param halves the values of the {@code collect[]} parameter
+ * @param usesDiscovery true if service discovery may add more targets
+ * @param collectValues the values of the {@code collect[]} parameter
  * @param interval the scrape interval, or empty if it is invalid
- * @param login the {@code basic_auth} section, or empty if the job has none
+ * @param basicAuth the {@code basic_auth} section, or empty if the job has none
  */
 record ScrapeJob(
         String name,
         List<String> targets,
-        boolean isDiscovered,
-        List<String> halves,
-        boolean isHonoringLabels,
+        boolean usesDiscovery,
+        List<String> collectValues,
+        boolean honorsLabels,
         Optional<Duration> interval,
         boolean usesTls,
         boolean hasCertificate,
-        Optional<Login> login) {
+        Optional<BasicAuth> basicAuth) {
     private static final String PUSHED = "pushed";
     private static final String NODE = "node";
-    private static final String INTERVAL = "scrape_interval";
+    private static final String INTERVAL_KEY = "scrape_interval";
 
     /** Prometheus's default scrape interval. */
-    private static final String INTERVAL_BY_DEFAULT = "1m";
+    private static final String DEFAULT_INTERVAL = "1m";
 
     /**
      * The {@code basic_auth} section of a scrape job.
      *
      * @param user the user name, or empty if Prometheus reads it from a file or a secret manager
      */
-    record Login(Optional<String> user, boolean hasPassword) {}
+    record BasicAuth(Optional<String> user, boolean hasPassword) {}
 
     /** Returns all scrape jobs in a parsed Prometheus configuration. */
-    static List<ScrapeJob> all(Map<?, ?> file) {
-        String interval = INTERVAL_BY_DEFAULT;
-        if (file.get("global") instanceof Map<?, ?> global && global.get(INTERVAL) != null) {
-            interval = String.valueOf(global.get(INTERVAL));
+    static List<ScrapeJob> parseAll(Map<?, ?> config) {
+        String interval = DEFAULT_INTERVAL;
+        if (config.get("global") instanceof Map<?, ?> global && global.get(INTERVAL_KEY) != null) {
+            interval = String.valueOf(global.get(INTERVAL_KEY));
         }
         List<ScrapeJob> jobs = new ArrayList<>();
-        for (Object each : list(file.get("scrape_configs"))) {
-            if (each instanceof Map<?, ?> job) {
-                jobs.add(of(job, interval));
+        for (Object item : listOrEmpty(config.get("scrape_configs"))) {
+            if (item instanceof Map<?, ?> job) {
+                jobs.add(parse(job, interval));
             }
         }
         return jobs;
     }
 
-    boolean takesPushed() {
-        return halves.isEmpty() || halves.contains(PUSHED);
+    boolean scrapesPushedMetrics() {
+        return collectValues.isEmpty() || collectValues.contains(PUSHED);
     }
 
-    boolean takesNodes() {
-        return halves.isEmpty() || halves.contains(NODE);
+    boolean scrapesNodeMetrics() {
+        return collectValues.isEmpty() || collectValues.contains(NODE);
     }
 
-    boolean takesAll() {
-        return takesPushed() && takesNodes();
+    boolean scrapesAllMetrics() {
+        return scrapesPushedMetrics() && scrapesNodeMetrics();
     }
 
-    List<String> unknownHalves() {
-        return halves.stream()
-                .filter(half -> !half.equals(PUSHED) && !half.equals(NODE))
+    List<String> unknownCollectValues() {
+        return collectValues.stream()
+                .filter(value -> !value.equals(PUSHED) && !value.equals(NODE))
                 .toList();
     }
 
-    private static ScrapeJob of(Map<?, ?> job, String interval) {
+    private static ScrapeJob parse(Map<?, ?> job, String defaultInterval) {
         List<String> targets = new ArrayList<>();
-        for (Object each : list(job.get("static_configs"))) {
-            if (each instanceof Map<?, ?> config) {
-                list(config.get("targets")).forEach(target -> targets.add(String.valueOf(target)));
+        for (Object item : listOrEmpty(job.get("static_configs"))) {
+            if (item instanceof Map<?, ?> config) {
+                listOrEmpty(config.get("targets")).forEach(target -> targets.add(String.valueOf(target)));
             }
         }
-        List<String> halves = new ArrayList<>();
+        List<String> collectValues = new ArrayList<>();
         if (job.get("params") instanceof Map<?, ?> parameters) {
-            list(parameters.get("collect[]")).forEach(half -> halves.add(String.valueOf(half)));
+            listOrEmpty(parameters.get("collect[]")).forEach(value -> collectValues.add(String.valueOf(value)));
         }
         return new ScrapeJob(
                 String.valueOf(job.get("job_name")),
                 targets,
                 job.keySet().stream().anyMatch(key -> String.valueOf(key).endsWith("_sd_configs")),
-                halves,
+                collectValues,
                 Boolean.TRUE.equals(job.get("honor_labels")),
-                Quantities.duration(String.valueOf(job.containsKey(INTERVAL) ? job.get(INTERVAL) : interval)),
+                Quantities.parseDuration(String.valueOf(job.containsKey(INTERVAL_KEY) ? job.get(INTERVAL_KEY) : defaultInterval)),
                 "https".equals(job.get("scheme")),
                 job.get("tls_config") instanceof Map<?, ?> tls && hasSecret(tls, "cert"),
-                job.get("basic_auth") instanceof Map<?, ?> section ? Optional.of(login(section)) : Optional.empty());
+                job.get("basic_auth") instanceof Map<?, ?> section ? Optional.of(parseBasicAuth(section)) : Optional.empty());
     }
 
-    private static Login login(Map<?, ?> section) {
-        String user = text(section, "username");
-        return new Login(
+    private static BasicAuth parseBasicAuth(Map<?, ?> section) {
+        String user = stringOrEmpty(section, "username");
+        return new BasicAuth(
                 user.isEmpty() && hasSecret(section, "username") ? Optional.empty() : Optional.of(user),
                 hasSecret(section, "password"));
     }
@@ -112,14 +112,14 @@ record ScrapeJob(
      */
     private static boolean hasSecret(Map<?, ?> section, String key) {
         return Stream.of(key, key + "_file", key + "_ref")
-                .anyMatch(each -> !text(section, each).isEmpty());
+                .anyMatch(each -> !stringOrEmpty(section, each).isEmpty());
     }
 
-    private static String text(Map<?, ?> section, String key) {
+    private static String stringOrEmpty(Map<?, ?> section, String key) {
         return Objects.toString(section.get(key), "");
     }
 
-    private static List<?> list(@Nullable Object value) {
+    private static List<?> listOrEmpty(@Nullable Object value) {
         return value instanceof List<?> list ? list : List.of();
     }
 }

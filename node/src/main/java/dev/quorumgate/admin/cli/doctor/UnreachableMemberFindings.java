@@ -20,16 +20,16 @@ import java.util.TreeSet;
  */
 final class UnreachableMemberFindings {
     private final StatusReply status;
-    private final Map<String, Silent> members = new LinkedHashMap<>();
+    private final Map<String, UnreachableMember> members = new LinkedHashMap<>();
 
-    private static final class Silent {
+    private static final class UnreachableMember {
         final StatusReply.Row row;
         final boolean isVoter;
         final List<String> consequences = new ArrayList<>();
         final Map<String, List<String>> closedPortsByMember = new LinkedHashMap<>();
-        final Set<String> answered = new TreeSet<>();
+        final Set<String> reachableFrom = new TreeSet<>();
 
-        Silent(StatusReply.Row row, boolean isVoter) {
+        UnreachableMember(StatusReply.Row row, boolean isVoter) {
             this.row = row;
             this.isVoter = isVoter;
         }
@@ -52,7 +52,7 @@ final class UnreachableMemberFindings {
             if (row.getReport().getRole() == Role.SILENT) {
                 members.put(
                         name,
-                        new Silent(
+                        new UnreachableMember(
                                 row,
                                 voters.stream()
                                         .anyMatch(voter -> voter.getName().equals(name))));
@@ -60,19 +60,19 @@ final class UnreachableMemberFindings {
         }
     }
 
-    long voters() {
+    long voterCount() {
         return members.values().stream().filter(member -> member.isVoter).count();
     }
 
     /** Returns true if the reachable voters are too few for a quorum, even if all of them are healthy. */
-    boolean costTheMajority() {
-        return voters() > 0
-                && status.getQuorum().getVoters() - voters()
+    boolean isQuorumLost() {
+        return voterCount() > 0
+                && status.getQuorum().getVoters() - voterCount()
                         < status.getQuorum().getMajority();
     }
 
     /** Adds a consequence to the finding of each unreachable voter. */
-    void addToVoters(String consequence) {
+    void addConsequenceToVoters(String consequence) {
         members.values().stream()
                 .filter(member -> member.isVoter)
                 .forEach(member -> member.consequences.add(consequence));
@@ -82,18 +82,18 @@ final class UnreachableMemberFindings {
      * Records a connection probe between members if its target is an unreachable member. Returns true if so, in which
      * case the caller must not report the probe.
      */
-    boolean takeReach(String from, DiagnoseReply.Reach reach) {
-        Silent member = members.get(reach.getMember());
+    boolean tryAttributeProbe(String sourceMember, DiagnoseReply.Reach probe) {
+        UnreachableMember member = members.get(probe.getMember());
         if (member == null) {
             return false;
         }
-        if (!reach.getProblem().isEmpty()) {
+        if (!probe.getProblem().isEmpty()) {
             member.closedPortsByMember
-                    .computeIfAbsent(from, any -> new ArrayList<>())
-                    .add(reach.getAddress());
-        } else if (reach.getAddress().equals(member.address().getAdminAddress())) {
+                    .computeIfAbsent(sourceMember, key -> new ArrayList<>())
+                    .add(probe.getAddress());
+        } else if (probe.getAddress().equals(member.address().getAdminAddress())) {
             // An open Raft port proves nothing, because the OS accepts connections even for a hung process.
-                member.answered.add(from);
+                member.reachableFrom.add(sourceMember);
         }
         return true;
     }
@@ -102,11 +102,11 @@ final class UnreachableMemberFindings {
      * Attributes a failed endpoint to the unreachable member with that admin address. Returns false if no unreachable
      * member matches.
      */
-    boolean takeEndpoint(String endpoint) {
-        Optional<Silent> owner = members.values().stream()
+    boolean tryAttributeEndpointFailure(String endpoint) {
+        Optional<UnreachableMember> owner = members.values().stream()
                 .filter(member ->
-                        Host.port(endpoint).equals(Host.port(member.address().getAdminAddress()))
-                                && isOn(member.address(), Host.of(endpoint)))
+                        HostPorts.portOf(endpoint).equals(HostPorts.portOf(member.address().getAdminAddress()))
+                                && isOnHost(member.address(), HostPorts.hostOf(endpoint)))
                 .findFirst();
         owner.ifPresent(member -> member.consequences.add("the endpoint " + endpoint + " does not accept connections"));
         return owner.isPresent();
@@ -116,57 +116,57 @@ final class UnreachableMemberFindings {
      * Attributes a failed URL to an unreachable member that is the only member on the URL's host. Returns false if no
      * unreachable member matches. Ports are not compared, because an unreachable member's HTTP port is unknown.
      */
-    boolean takeUrl(String url, String host) {
-        List<Optional<Silent>> there = members.isEmpty()
+    boolean tryAttributeUrlFailure(String url, String host) {
+        List<Optional<UnreachableMember>> membersOnHost = members.isEmpty()
                 ? List.of()
                 : status.getMembersList().stream()
                         .map(row -> row.getReport().getMember())
-                        .filter(member -> isOn(member, host))
+                        .filter(member -> isOnHost(member, host))
                         .map(member -> Optional.ofNullable(members.get(member.getName())))
                         .toList();
-        Optional<Silent> owner = there.size() == 1 ? there.get(0) : Optional.empty();
+        Optional<UnreachableMember> owner = membersOnHost.size() == 1 ? membersOnHost.get(0) : Optional.empty();
         owner.ifPresent(member -> member.consequences.add(url + " does not respond"));
         return owner.isPresent();
     }
 
-    private static boolean isOn(MemberAddress member, String host) {
-        return Host.isSame(Host.of(member.getAdminAddress()), host);
+    private static boolean isOnHost(MemberAddress member, String host) {
+        return HostPorts.isSameHost(HostPorts.hostOf(member.getAdminAddress()), host);
     }
 
     /** Adds one error for each unreachable member. */
-    void report(Findings findings) {
+    void addFindings(Findings findings) {
         members.forEach((name, member) -> {
             List<String> consequences = new ArrayList<>(member.consequences);
-            consequences.addAll(closedPorts(member));
-            findings.error(
+            consequences.addAll(describeClosedPorts(member));
+            findings.addError(
                     "members",
                     name,
-                    cause(member) + (consequences.isEmpty() ? "" : ". As a result, " + String.join("; ", consequences)),
-                    advice(name, member));
+                    describeCause(member) + (consequences.isEmpty() ? "" : ". As a result, " + String.join("; ", consequences)),
+                    buildAdvice(name, member));
         });
     }
 
-    private String cause(Silent member) {
+    private String describeCause(UnreachableMember member) {
         String reason = member.row.getSilentBecause();
         if (reason.isEmpty()) {
-            String unready = member.row.getReport().getUnreadyBecause();
-            return "it is running, but does not replicate" + (unready.isEmpty() ? "" : " (" + unready + ")");
+            String unreadyReason = member.row.getReport().getUnreadyBecause();
+            return "it is running, but does not replicate" + (unreadyReason.isEmpty() ? "" : " (" + unreadyReason + ")");
         }
-        return member.answered.isEmpty()
+        return member.reachableFrom.isEmpty()
                 ? "it is down or partitioned (" + reason + ")"
-                : "it responds to " + String.join(", ", member.answered) + ", but not to " + status.getAnsweredBy()
+                : "it responds to " + String.join(", ", member.reachableFrom) + ", but not to " + status.getAnsweredBy()
                         + " (" + reason + ")";
     }
 
-    private String advice(String name, Silent member) {
+    private String buildAdvice(String name, UnreachableMember member) {
         if (member.row.getSilentBecause().isEmpty()) {
             return "wait if it is starting; otherwise check its log";
         }
-        if (!member.answered.isEmpty()) {
+        if (!member.reachableFrom.isEmpty()) {
             return "check the network and the firewalls between " + status.getAnsweredBy() + " and " + name;
         }
         return "start it, or check its log and the network between the nodes; "
-                + (costTheMajority()
+                + (isQuorumLost()
                         ? "if the quorum is permanently lost: recover plan"
                         : "if its data is lost: member replace " + name);
     }
@@ -175,13 +175,13 @@ final class UnreachableMemberFindings {
      * Describes the member's ports that its peers cannot reach. Peers that fail to reach the same ports share one
      * message.
      */
-    private static List<String> closedPorts(Silent member) {
+    private static List<String> describeClosedPorts(UnreachableMember member) {
         Map<List<String>, List<String>> membersByPorts = new LinkedHashMap<>();
-        member.closedPortsByMember.forEach((from, ports) ->
-                membersByPorts.computeIfAbsent(ports, any -> new ArrayList<>()).add(from));
+        member.closedPortsByMember.forEach((sourceMember, ports) ->
+                membersByPorts.computeIfAbsent(ports, key -> new ArrayList<>()).add(sourceMember));
         return membersByPorts.entrySet().stream()
-                .map(same ->
-                        String.join(", ", same.getValue()) + " cannot reach " + String.join(" and ", same.getKey()))
+                .map(entry ->
+                        String.join(", ", entry.getValue()) + " cannot reach " + String.join(" and ", entry.getKey()))
                 .toList();
     }
 }

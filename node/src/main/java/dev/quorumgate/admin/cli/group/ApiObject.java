@@ -23,11 +23,11 @@ record ApiObject(Map<String, @Nullable Object> fields) {
         }
     }
 
-    String text(String name) {
+    String stringField(String name) {
         return Objects.toString(fields.get(name), "");
     }
 
-    List<ApiObject> objects(String name) {
+    List<ApiObject> objectListField(String name) {
         return fields.get(name) instanceof List<?> list
                 ? list.stream().map(ApiObject::of).toList()
                 : List.of();

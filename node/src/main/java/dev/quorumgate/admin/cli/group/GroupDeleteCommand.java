@@ -34,61 +34,61 @@ public final class GroupDeleteCommand extends OnlineCommand {
     private boolean isDryRun;
 
     @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
-    private Optional<Long> expected = Optional.empty();
+    private Optional<Long> expectedCount = Optional.empty();
 
     @Option(names = "--yes", description = "Delete all matching groups.")
-    private boolean isSure;
+    private boolean isConfirmed;
 
     @Override
     protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(STEPS);
+        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         DeleteGroupsRequest.Builder request = DeleteGroupsRequest.newBuilder().setSelector(selector);
-        if (!isDryRun && (isSure || expected.isPresent())) {
-            expected.ifPresent(request::setExpectedCount);
-            return deleted(endpoints, request);
+        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+            expectedCount.ifPresent(request::setExpectedCount);
+            return deleteGroups(endpoints, request);
         }
-        DeleteGroupsReply matching =
+        DeleteGroupsReply preview =
                 endpoints.stub().deleteGroups(request.setDryRun(true).build());
-        if (matching.getGroups() == 0 && !isDryRun) {
+        if (preview.getGroups() == 0 && !isDryRun) {
             throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);
         }
-        if (matching.getGroups() == 1 && !isDryRun) {
-            return deleted(endpoints, request.setDryRun(false).setExpectedCount(1));
+        if (preview.getGroups() == 1 && !isDryRun) {
+            return deleteGroups(endpoints, request.setDryRun(false).setExpectedCount(1));
         }
-        Report report = new Report().fact("matching", Cell.of(matching.getGroups()));
-        Report.Section groups = GroupListCommand.section(report, "groups");
-        matching.getMatchingList().forEach(group -> GroupListCommand.add(groups, group));
-        show(report);
-        if (matching.getMatchingCount() < matching.getGroups()) {
-            say("showing " + matching.getMatchingCount() + " of " + matching.getGroups()
+        Report report = new Report().addField("matching", Cell.of(preview.getGroups()));
+        Report.Section groups = GroupListCommand.addGroupSection(report, "groups");
+        preview.getMatchingList().forEach(group -> GroupListCommand.addGroupRow(groups, group));
+        printReport(report);
+        if (preview.getMatchingCount() < preview.getGroups()) {
+            printMessage("showing " + preview.getMatchingCount() + " of " + preview.getGroups()
                     + " groups; 'group list --limit=0' with the same --match shows all");
         }
-        if (matching.getDisplaced() > 0) {
-            say("warning: this would displace an earlier version of " + matching.getDisplaced()
+        if (preview.getDisplaced() > 0) {
+            printMessage("warning: this would displace an earlier version of " + preview.getDisplaced()
                     + " of these groups from the trash; to keep its totals, restore it first");
         }
         if (isDryRun) {
             return ExitCode.DONE;
         }
-        say("nothing was deleted: " + matching.getGroups() + " groups match; --expect=" + matching.getGroups()
+        printMessage("nothing was deleted: " + preview.getGroups() + " groups match; --expect=" + preview.getGroups()
                 + " deletes them, unless the count changes");
         return ExitCode.REFUSED;
     }
 
-    private ExitCode deleted(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
+    private ExitCode deleteGroups(Endpoints endpoints, DeleteGroupsRequest.Builder request) {
         DeleteGroupsReply reply = endpoints.stub().deleteGroups(request.build());
-        show(new Report().fact("deleted", Cell.of(reply.getGroups())));
-        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        printReport(new Report().addField("deleted", Cell.of(reply.getGroups())));
+        CliMessages.notRestorableWarning(reply.getNotRestorable()).ifPresent(this::printMessage);
         if (reply.getDisplaced() > 0) {
-            say("warning: this has displaced an earlier version of " + reply.getDisplaced()
+            printMessage("warning: this has displaced an earlier version of " + reply.getDisplaced()
                     + " of these groups from the trash; only a backup has that version now");
         }
         if (reply.getDeletion() != 0) {
-            say("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
+            printMessage("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
         }
         if (reply.getGroups() == 0) {
             throw new CliException(ExitCode.NOT_FOUND, "no group matches " + selector);

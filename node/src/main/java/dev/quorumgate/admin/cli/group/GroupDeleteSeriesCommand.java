@@ -42,81 +42,81 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
     private boolean isDryRun;
 
     @Option(names = "--expect", paramLabel = "N", description = "Delete the series only if exactly N match.")
-    private Optional<Long> expected = Optional.empty();
+    private Optional<Long> expectedCount = Optional.empty();
 
     @Option(names = "--yes", description = "Delete all matching series.")
-    private boolean isSure;
+    private boolean isConfirmed;
 
     @Override
     protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(STEPS);
+        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (group.labels().isEmpty()) {
-            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
+            throw usageError("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
         DeleteSeriesRequest.Builder request = DeleteSeriesRequest.newBuilder()
                 .addAllLabels(group.labels())
                 .setSelector(selector)
                 .setExact(isExact);
-        if (!isDryRun && (isSure || expected.isPresent())) {
-            expected.ifPresent(request::setExpectedCount);
-            return deleted(endpoints, request);
+        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+            expectedCount.ifPresent(request::setExpectedCount);
+            return deleteSeries(endpoints, request);
         }
-        DeleteSeriesReply matching =
+        DeleteSeriesReply preview =
                 endpoints.stub().deleteSeries(request.setDryRun(true).build());
-        long count = matching.getSeries();
+        long count = preview.getSeries();
         if (count <= 1 && !isDryRun) {
-            return deleted(endpoints, request.setDryRun(false).setExpectedCount(count));
+            return deleteSeries(endpoints, request.setDryRun(false).setExpectedCount(count));
         }
-        show(report(matching));
-        if (matching.getMatchingCount() < count) {
-            say("showing the first " + matching.getMatchingCount() + " of " + count + " series");
+        printReport(buildPreviewReport(preview));
+        if (preview.getMatchingCount() < count) {
+            printMessage("showing the first " + preview.getMatchingCount() + " of " + count + " series");
         }
-        if (matching.getNotRestorable() > 0) {
-            say("warning: the trash has no space for about " + matching.getNotRestorable()
+        if (preview.getNotRestorable() > 0) {
+            printMessage("warning: the trash has no space for about " + preview.getNotRestorable()
                     + " or more of these series, so their deletion cannot be undone");
         }
         if (isDryRun) {
             return ExitCode.DONE;
         }
-        say("nothing was deleted: " + count + " series match; --expect=" + count
+        printMessage("nothing was deleted: " + count + " series match; --expect=" + count
                 + " deletes them, unless the count changes");
         return ExitCode.REFUSED;
     }
 
-    private static Report report(DeleteSeriesReply reply) {
-        Report report = new Report().fact("matching", Cell.of(reply.getSeries()));
-        Report.Section metrics = report.section("metrics")
-                .column("name", "METRIC")
-                .number("matching")
-                .number("series");
+    private static Report buildPreviewReport(DeleteSeriesReply reply) {
+        Report report = new Report().addField("matching", Cell.of(reply.getSeries()));
+        Report.Section metrics = report.addSection("metrics")
+                .addColumn("name", "METRIC")
+                .addNumberColumn("matching")
+                .addNumberColumn("series");
         for (DeleteSeriesReply.Metric metric : reply.getMetricsList()) {
-            metrics.row(Cell.of(metric.getName()), Cell.of(metric.getMatching()), Cell.of(metric.getSeries()));
+            metrics.addRow(Cell.of(metric.getName()), Cell.of(metric.getMatching()), Cell.of(metric.getSeries()));
         }
         Report.Section series =
-                report.section("series").column("name", "METRIC").column("labels");
+                report.addSection("series").addColumn("name", "METRIC").addColumn("labels");
         reply.getMatchingList()
-                .forEach(each -> series.row(Cell.of(each.getName()), CliMessages.group(each.getLabelsList())));
+                .forEach(each -> series.addRow(Cell.of(each.getName()), CliMessages.labelsCell(each.getLabelsList())));
         return report;
     }
 
-    private ExitCode deleted(Endpoints endpoints, DeleteSeriesRequest.Builder request) {
+    private ExitCode deleteSeries(Endpoints endpoints, DeleteSeriesRequest.Builder request) {
         DeleteSeriesReply reply = endpoints.stub().deleteSeries(request.build());
         if (reply.getSeries() == 0) {
             throw new CliException(ExitCode.NOT_FOUND, "no series of this group matches " + selector);
         }
-        show(new Report()
-                .fact("deleted", Cell.of(reply.getSeries()))
-                .fact("deletion", reply.getDeletion() == 0 ? Cell.nothing() : Cell.of(reply.getDeletion())));
+        printReport(new Report()
+                .addField("deleted", Cell.of(reply.getSeries()))
+                .addField("deletion", reply.getDeletion() == 0 ? Cell.empty() : Cell.of(reply.getDeletion())));
         if (reply.getNotRestorable() > 0) {
-            say(reply.getNotRestorable()
+            printMessage(reply.getNotRestorable()
                     + " of the deleted series cannot be restored, because the trash has no space for them");
         }
         if (reply.getDeletion() != 0) {
-            say("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
+            printMessage("to undo this within 24 hours: quorumgate group restore --deletion " + reply.getDeletion());
         }
         return ExitCode.DONE;
     }

@@ -32,59 +32,59 @@ public final class GroupGetCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (group.labels().isEmpty()) {
-            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
+            throw usageError("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
-        GetGroupReply reply = read(
+        GetGroupReply reply = fetchGroup(
                 endpoints,
                 GetGroupRequest.newBuilder().addAllLabels(group.labels()).build());
         if (format() == OutputFormat.TABLE) {
             out().print(ControlCharacters.escape(reply.getExposition()));
             out().flush();
-            describeRules(reply.getSummary());
+            printStatusAndRules(reply.getSummary());
             return ExitCode.DONE;
         }
         GroupSummary summary = reply.getSummary();
-        show(new Report()
-                .fact("labels", CliMessages.group(summary.getLabelsList()))
-                .fact("push_time", CliMessages.time(summary.getPushNanos()))
-                .fact("failure_time", CliMessages.time(summary.getFailureNanos()))
-                .fact("failure_reason", Cell.of(summary.getFailureReason()))
-                .fact("failure_source", Cell.of(summary.getFailureSource()))
-                .fact("families", Cell.of(summary.getFamilies()))
-                .fact("series", Cell.of(summary.getSeries()))
-                .fact("bytes", Cell.bytes(summary.getBytes()))
-                .fact("failing", summary.getFailing().isEmpty() ? Cell.nothing() : Cell.of(summary.getFailing()))
-                .fact("aggregated", Cell.of(summary.getAggregated()))
-                .fact("expiry_time", CliMessages.time(summary.getExpiryNanos()))
-                .fact("rules", Cell.of(List.copyOf(summary.getRulesList())))
-                .fact("exposition", Cell.of(reply.getExposition())));
+        printReport(new Report()
+                .addField("labels", CliMessages.labelsCell(summary.getLabelsList()))
+                .addField("push_time", CliMessages.timeCell(summary.getPushNanos()))
+                .addField("failure_time", CliMessages.timeCell(summary.getFailureNanos()))
+                .addField("failure_reason", Cell.of(summary.getFailureReason()))
+                .addField("failure_source", Cell.of(summary.getFailureSource()))
+                .addField("families", Cell.of(summary.getFamilies()))
+                .addField("series", Cell.of(summary.getSeries()))
+                .addField("bytes", Cell.ofBytes(summary.getBytes()))
+                .addField("failing", summary.getFailing().isEmpty() ? Cell.empty() : Cell.of(summary.getFailing()))
+                .addField("aggregated", Cell.of(summary.getAggregated()))
+                .addField("expiry_time", CliMessages.timeCell(summary.getExpiryNanos()))
+                .addField("rules", Cell.of(List.copyOf(summary.getRulesList())))
+                .addField("exposition", Cell.of(reply.getExposition())));
         return ExitCode.DONE;
     }
 
     /** Prints the group's status and rules to stderr, so that stdout remains a valid push body. */
-    private void describeRules(GroupSummary summary) {
-        summary.getFailing().lines().findFirst().ifPresent(reason -> say("this group is failing: " + reason));
-        summary.getRulesList().forEach(this::say);
+    private void printStatusAndRules(GroupSummary summary) {
+        summary.getFailing().lines().findFirst().ifPresent(reason -> printMessage("this group is failing: " + reason));
+        summary.getRulesList().forEach(this::printMessage);
         if (summary.getAggregated()) {
-            say("this group is aggregated: each push adds to its totals");
+            printMessage("this group is aggregated: each push adds to its totals");
         }
         if (summary.getExpiryNanos() != 0) {
-            say("without a push, " + (summary.getExpired() ? "its push time expires " : "it expires ")
-                    + CliMessages.time(summary.getExpiryNanos()).text());
+            printMessage("without a push, " + (summary.getExpired() ? "its push time expires " : "it expires ")
+                    + CliMessages.timeCell(summary.getExpiryNanos()).text());
         }
     }
 
-    private static GetGroupReply read(Endpoints endpoints, GetGroupRequest request) {
+    private static GetGroupReply fetchGroup(Endpoints endpoints, GetGroupRequest request) {
         try {
-            Iterator<GroupPart> parts = endpoints.stub().streamGroup(request);
-            GroupSummary summary = parts.next().getSummary();
-            ByteString text = ByteString.EMPTY;
-            while (parts.hasNext()) {
-                text = text.concat(parts.next().getExposition());
+            Iterator<GroupPart> chunks = endpoints.stub().streamGroup(request);
+            GroupSummary summary = chunks.next().getSummary();
+            ByteString exposition = ByteString.EMPTY;
+            while (chunks.hasNext()) {
+                exposition = exposition.concat(chunks.next().getExposition());
             }
             return GetGroupReply.newBuilder()
                     .setSummary(summary)
-                    .setExpositionBytes(text)
+                    .setExpositionBytes(exposition)
                     .build();
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {

@@ -38,31 +38,31 @@ public final class GroupListCommand extends OnlineCommand {
 
     @Override
     protected Duration maxWait() {
-        return limit.rows(format()) > LimitOption.OF_TABLES ? timeout().plus(STEPS) : timeout();
+        return limit.rowLimit(format()) > LimitOption.TABLE_DEFAULT ? timeout().plus(BULK_TIMEOUT) : timeout();
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        int rows = limit.rows(format());
+        int rows = limit.rowLimit(format());
         // Extend the timeout only once the list proves long, so that an unresponsive cluster is still reported
         // promptly.
-        int first = Math.min(rows, LimitOption.OF_TABLES);
-        List<GroupSummary> groups = oneMoreThan(first, endpoints.stub(timeout()));
-        if (groups.size() > first && rows > first) {
-            groups = oneMoreThan(rows, endpoints.stub());
+        int initialRows = Math.min(rows, LimitOption.TABLE_DEFAULT);
+        List<GroupSummary> groups = fetchGroups(initialRows, endpoints.stub(timeout()));
+        if (groups.size() > initialRows && rows > initialRows) {
+            groups = fetchGroups(rows, endpoints.stub());
         }
         Report report = new Report();
-        Report.Section section = section(report, "groups");
-        groups.stream().limit(rows).forEach(group -> add(section, group));
-        show(report);
+        Report.Section section = addGroupSection(report, "groups");
+        groups.stream().limit(rows).forEach(group -> addGroupRow(section, group));
+        printReport(report);
         if (groups.size() > rows) {
-            say("showing only the first " + rows + " groups; --limit=0 shows all");
+            printMessage("showing only the first " + rows + " groups; --limit=0 shows all");
         }
         return ExitCode.DONE;
     }
 
     /** Fetches up to {@code rows + 1} groups. The extra group reveals that the list is truncated. */
-    private List<GroupSummary> oneMoreThan(int rows, AdminServiceBlockingStub stub) {
+    private List<GroupSummary> fetchGroups(int rows, AdminServiceBlockingStub stub) {
         List<GroupSummary> groups = new ArrayList<>();
         stub.listGroups(ListGroupsRequest.newBuilder()
                         .setSelector(selector)
@@ -73,23 +73,23 @@ public final class GroupListCommand extends OnlineCommand {
         return groups;
     }
 
-    static Report.Section section(Report report, String key) {
-        return report.section(key)
-                .column("labels", "GROUP")
-                .column("push_time", "PUSHED")
-                .column("failure_time", "FAILED")
-                .number("families")
-                .number("series")
-                .number("bytes");
+    static Report.Section addGroupSection(Report report, String key) {
+        return report.addSection(key)
+                .addColumn("labels", "GROUP")
+                .addColumn("push_time", "PUSHED")
+                .addColumn("failure_time", "FAILED")
+                .addNumberColumn("families")
+                .addNumberColumn("series")
+                .addNumberColumn("bytes");
     }
 
-    static void add(Report.Section groups, GroupSummary group) {
-        groups.row(
-                CliMessages.group(group.getLabelsList()),
-                CliMessages.time(group.getPushNanos()),
-                CliMessages.time(group.getFailureNanos()),
+    static void addGroupRow(Report.Section groups, GroupSummary group) {
+        groups.addRow(
+                CliMessages.labelsCell(group.getLabelsList()),
+                CliMessages.timeCell(group.getPushNanos()),
+                CliMessages.timeCell(group.getFailureNanos()),
                 group.getExpired() ? Cell.of(0L, "expired") : Cell.of(group.getFamilies()),
                 Cell.of(group.getSeries()),
-                Cell.bytes(group.getBytes()));
+                Cell.ofBytes(group.getBytes()));
     }
 }

@@ -30,7 +30,7 @@ public final class GroupRestoreCommand extends OnlineCommand {
             names = "--deletion",
             paramLabel = "ID",
             description = "Only the groups or series of this deletion. --dry-run shows the ids.")
-    private Optional<Long> deletion = Optional.empty();
+    private Optional<Long> deletionId = Optional.empty();
 
     @Option(
             names = "--match",
@@ -41,44 +41,44 @@ public final class GroupRestoreCommand extends OnlineCommand {
     @Option(
             names = "--since",
             paramLabel = "DURATION",
-            converter = DurationConverter.Age.class,
+            converter = DurationConverter.AgeConverter.class,
             description = "Only groups that were deleted within this time, such as 10m or 1d.")
     private Duration since = Duration.ZERO;
 
     @Option(names = "--all", description = "All deleted groups and series.")
-    private boolean isAll;
+    private boolean restoresAll;
 
     @Option(names = "--dry-run", description = "List the deletions, and restore nothing.")
     private boolean isDryRun;
 
     @Override
     protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(STEPS);
+        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         TrashFilter.Builder filter = TrashFilter.newBuilder().setSearch(selector);
-        deletion.ifPresent(filter::setDeletion);
+        deletionId.ifPresent(filter::setDeletion);
         if (!since.isZero()) {
             filter.setMaxAgeSeconds(Math.max(1, since.toSeconds()));
         }
         if (isDryRun) {
-            ListDeletionsReply found = endpoints.stub().listDeletions(filter.build());
-            show(report(found));
-            warn(found.getWarning());
-            long listed = found.getDeletionsList().stream()
+            ListDeletionsReply preview = endpoints.stub().listDeletions(filter.build());
+            printReport(buildDeletionsReport(preview));
+            printWarningIfAny(preview.getWarning());
+            long listedGroups = preview.getDeletionsList().stream()
                     .mapToLong(ListDeletionsReply.Deletion::getGroups)
                     .sum();
-            if (listed < found.getGroups()) {
-                say("showing the latest " + found.getDeletionsCount() + " deletions, with " + listed + " of "
-                        + found.getGroups() + " groups; --match finds older ones");
+            if (listedGroups < preview.getGroups()) {
+                printMessage("showing the latest " + preview.getDeletionsCount() + " deletions, with " + listedGroups + " of "
+                        + preview.getGroups() + " groups; --match finds older ones");
             }
-            long listedSeries = found.getSeriesDeletionsList().stream()
+            long listedSeries = preview.getSeriesDeletionsList().stream()
                     .mapToLong(ListDeletionsReply.SeriesDeletion::getSeries)
                     .sum();
-            if (listedSeries < found.getSeries()) {
-                say("showing the latest " + found.getSeriesDeletionsCount()
+            if (listedSeries < preview.getSeries()) {
+                printMessage("showing the latest " + preview.getSeriesDeletionsCount()
                         + " series deletions; --match finds older ones");
             }
             return ExitCode.DONE;
@@ -87,7 +87,7 @@ public final class GroupRestoreCommand extends OnlineCommand {
                 .stub()
                 .restoreGroups(RestoreGroupsRequest.newBuilder()
                         .setFilter(filter)
-                        .setAll(isAll)
+                        .setAll(restoresAll)
                         .build());
         long series = reply.getSeriesRestored() + reply.getSeriesSkipped() + reply.getSeriesPushedAgain();
         if (reply.getRestored() + reply.getSkipped() + reply.getPushedAgain() + series == 0) {
@@ -96,57 +96,57 @@ public final class GroupRestoreCommand extends OnlineCommand {
                     "no matching group can be restored; 'group restore --dry-run' lists the restorable deletions");
         }
         Report report = new Report()
-                .fact("restored", Cell.of(reply.getRestored()))
-                .fact("pushed_again", Cell.of(reply.getPushedAgain()))
-                .fact("skipped", Cell.of(reply.getSkipped()))
-                .fact("reason", Cell.of(reply.getReason()));
+                .addField("restored", Cell.of(reply.getRestored()))
+                .addField("pushed_again", Cell.of(reply.getPushedAgain()))
+                .addField("skipped", Cell.of(reply.getSkipped()))
+                .addField("reason", Cell.of(reply.getReason()));
         if (series > 0 || format() != OutputFormat.TABLE) {
-            report.fact("series_restored", Cell.of(reply.getSeriesRestored()))
-                    .fact("series_pushed_again", Cell.of(reply.getSeriesPushedAgain()))
-                    .fact("series_skipped", Cell.of(reply.getSeriesSkipped()))
-                    .fact("series_reason", Cell.of(reply.getSeriesReason()));
+            report.addField("series_restored", Cell.of(reply.getSeriesRestored()))
+                    .addField("series_pushed_again", Cell.of(reply.getSeriesPushedAgain()))
+                    .addField("series_skipped", Cell.of(reply.getSeriesSkipped()))
+                    .addField("series_reason", Cell.of(reply.getSeriesReason()));
         }
-        show(report);
-        warn(reply.getWarning());
+        printReport(report);
+        printWarningIfAny(reply.getWarning());
         return reply.getSkipped() + reply.getSeriesSkipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
     }
 
-    private void warn(String warning) {
+    private void printWarningIfAny(String warning) {
         if (!warning.isEmpty()) {
-            say("warning: " + warning);
+            printMessage("warning: " + warning);
         }
     }
 
-    private Report report(ListDeletionsReply reply) {
-        Report report = new Report().fact("restorable", Cell.of(reply.getGroups()));
-        Report.Section deletions = report.section("deletions")
-                .number("id", "DELETION")
-                .column("time")
-                .number("groups")
-                .column("first_group");
-        for (ListDeletionsReply.Deletion each : reply.getDeletionsList()) {
-            deletions.row(
-                    Cell.of(each.getId()),
-                    CliMessages.time(each.getTimeNanos()),
-                    Cell.of(each.getGroups()),
-                    CliMessages.group(each.getFirstGroupList()));
+    private Report buildDeletionsReport(ListDeletionsReply reply) {
+        Report report = new Report().addField("restorable", Cell.of(reply.getGroups()));
+        Report.Section deletions = report.addSection("deletions")
+                .addNumberColumn("id", "DELETION")
+                .addColumn("time")
+                .addNumberColumn("groups")
+                .addColumn("first_group");
+        for (ListDeletionsReply.Deletion entry : reply.getDeletionsList()) {
+            deletions.addRow(
+                    Cell.of(entry.getId()),
+                    CliMessages.timeCell(entry.getTimeNanos()),
+                    Cell.of(entry.getGroups()),
+                    CliMessages.labelsCell(entry.getFirstGroupList()));
         }
         if (reply.getSeries() > 0 || format() != OutputFormat.TABLE) {
-            report.fact("series_restorable", Cell.of(reply.getSeries()));
+            report.addField("series_restorable", Cell.of(reply.getSeries()));
         }
-        Report.Section series = report.section("series_deletions")
-                .number("id", "DELETION")
-                .column("time")
-                .number("series")
-                .column("group")
-                .column("first_metric");
-        for (ListDeletionsReply.SeriesDeletion each : reply.getSeriesDeletionsList()) {
-            series.row(
-                    Cell.of(each.getId()),
-                    CliMessages.time(each.getTimeNanos()),
-                    Cell.of(each.getSeries()),
-                    CliMessages.group(each.getGroupList()),
-                    Cell.of(each.getMetrics(0)));
+        Report.Section series = report.addSection("series_deletions")
+                .addNumberColumn("id", "DELETION")
+                .addColumn("time")
+                .addNumberColumn("series")
+                .addColumn("group")
+                .addColumn("first_metric");
+        for (ListDeletionsReply.SeriesDeletion entry : reply.getSeriesDeletionsList()) {
+            series.addRow(
+                    Cell.of(entry.getId()),
+                    CliMessages.timeCell(entry.getTimeNanos()),
+                    Cell.of(entry.getSeries()),
+                    CliMessages.labelsCell(entry.getGroupList()),
+                    Cell.of(entry.getMetrics(0)));
         }
         return report;
     }

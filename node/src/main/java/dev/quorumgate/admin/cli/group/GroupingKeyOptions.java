@@ -14,16 +14,16 @@ final class GroupingKeyOptions {
     private Optional<String> job = Optional.empty();
 
     @Option(names = "-g", paramLabel = "NAME=VALUE", description = "An additional grouping label. Can be repeated.")
-    private Map<String, String> others = new TreeMap<>();
+    private Map<String, String> extraLabels = new TreeMap<>();
 
     List<Label> labels() {
         List<Label> labels = new ArrayList<>();
-        job.ifPresent(value -> labels.add(label("job", value)));
-        others.forEach((name, value) -> labels.add(label(name, value)));
+        job.ifPresent(value -> labels.add(newLabel("job", value)));
+        extraLabels.forEach((name, value) -> labels.add(newLabel(name, value)));
         return labels;
     }
 
-    private static Label label(String name, String value) {
+    private static Label newLabel(String name, String value) {
         return Label.newBuilder().setName(name).setValue(value).build();
     }
 }

@@ -39,25 +39,25 @@ import picocli.CommandLine.Option;
                 + " and show the checks and the output of the last failure.")
 public final class JobListCommand extends OnlineCommand {
     private static final int REASON_LENGTH_MAX = 80;
-    private static final int GROUPS_NAMED_MAX = 3;
+    private static final int GROUPS_SHOWN_MAX = 3;
 
     /**
      * The maximum number of jobs per RPC. With their runs and outputs, more jobs could exceed the message size limit.
      */
-    private static final int PAGE_MAX = 200;
+    private static final int PAGE_SIZE_MAX = 200;
 
     /**
      * JSON API fields that get the suffix {@code _details} in the CLI output, because scripts rely on a shorter value
      * under the same name.
      */
-    private static final Set<String> TAKEN_NAMES = Set.of("last_output", "overdue_groups");
+    private static final Set<String> CONFLICTING_FIELDS = Set.of("last_output", "overdue_groups");
 
     /** The columns to hide in a narrow terminal, in this order. */
     private static final List<String> OPTIONAL_COLUMNS =
             List.of("groups", "due_time", "interval_seconds", "overdue_groups", "runs", "push_time", "last_run");
 
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job.")
-    private String name = "";
+    private String jobName = "";
 
     @Option(names = "--state", paramLabel = "STATE", description = "Only jobs that are failing, overdue, new or ok.")
     private String state = "";
@@ -76,32 +76,32 @@ public final class JobListCommand extends OnlineCommand {
 
     @Override
     protected Duration maxWait() {
-        return limit.rows(format()) > PAGE_MAX ? timeout().plus(STEPS) : timeout();
+        return limit.rowLimit(format()) > PAGE_SIZE_MAX ? timeout().plus(BULK_TIMEOUT) : timeout();
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        ListJobsReply reply = allPages(endpoints);
+        ListJobsReply reply = fetchAllPages(endpoints);
         OptionalInt width = format() == OutputFormat.TABLE ? Terminal.width() : OptionalInt.empty();
         // In a terminal, grouping labels would take several lines for each job.
-        boolean namesGroups = width.isEmpty() || reply.getJobsCount() == 1;
+        boolean showsLabels = width.isEmpty() || reply.getJobsCount() == 1;
         Report report = new Report();
         if (format() != OutputFormat.TABLE) {
-            report.fact("total", Cell.of(reply.getTotal()))
-                    .fact("unreachable_members", Cell.of(List.copyOf(reply.getSilentList())))
-                    .fact("applied_index", reply.hasAppliedIndex() ? Cell.of(reply.getAppliedIndex()) : Cell.nothing());
+            report.addField("total", Cell.of(reply.getTotal()))
+                    .addField("unreachable_members", Cell.of(List.copyOf(reply.getSilentList())))
+                    .addField("applied_index", reply.hasAppliedIndex() ? Cell.of(reply.getAppliedIndex()) : Cell.empty());
         }
-        Report.Section jobs = report.section("jobs")
-                .column("job")
-                .column("state")
-                .number("groups")
-                .column("push_time", "LAST PUSH")
-                .column("interval_seconds", "INTERVAL")
-                .column("due_time", "OVERDUE")
-                .column("failure")
-                .column("runs")
-                .column("overdue_groups", "OVERDUE GROUPS")
-                .fields(
+        Report.Section jobs = report.addSection("jobs")
+                .addColumn("job")
+                .addColumn("state")
+                .addNumberColumn("groups")
+                .addColumn("push_time", "LAST PUSH")
+                .addColumn("interval_seconds", "INTERVAL")
+                .addColumn("due_time", "OVERDUE")
+                .addColumn("failure")
+                .addColumn("runs")
+                .addColumn("overdue_groups", "OVERDUE GROUPS")
+                .addHiddenColumns(
                         "overdue_group_count",
                         "failure_cause",
                         "failure_group",
@@ -110,56 +110,56 @@ public final class JobListCommand extends OnlineCommand {
                         "timezone",
                         "last_output");
         for (JobSummary job : reply.getJobsList()) {
-            ApiObject api = ApiObject.parse(job.getJson());
-            jobs.row(
+            ApiObject apiJob = ApiObject.parse(job.getJson());
+            jobs.addRow(
                     Cell.of(job.getJob()),
-                    state(job.getState()),
+                    stateCell(job.getState()),
                     Cell.of(job.getGroups()),
-                    CliMessages.time(job.getPushNanos()),
-                    interval(job),
-                    CliMessages.time(job.getDueNanos()),
-                    failure(job, namesGroups),
-                    runs(job, api),
-                    overdueGroups(job, namesGroups),
+                    CliMessages.timeCell(job.getPushNanos()),
+                    intervalCell(job),
+                    CliMessages.timeCell(job.getDueNanos()),
+                    failureCell(job, showsLabels),
+                    runsCell(job, apiJob),
+                    overdueGroupsCell(job, showsLabels),
                     Cell.of(job.getOverdueGroups()),
-                    orNothing(job.getFailureCause()),
-                    job.getFailureLabelsCount() == 0 ? Cell.nothing() : CliMessages.group(job.getFailureLabelsList()),
-                    CliMessages.time(job.getNextNanos()),
-                    orNothing(job.getCron()),
-                    orNothing(job.getTimezone()),
-                    orNothing(job.getLastOutput()));
-            Map<String, @Nullable Object> further = new LinkedHashMap<>();
-            api.fields()
-                    .forEach((key, value) -> further.put(TAKEN_NAMES.contains(key) ? key + "_details" : key, value));
-            jobs.further(further);
-            if (format() == OutputFormat.TABLE && !name.isEmpty()) {
-                addChecks(report, api.objects("checks"));
+                    optionalCell(job.getFailureCause()),
+                    job.getFailureLabelsCount() == 0 ? Cell.empty() : CliMessages.labelsCell(job.getFailureLabelsList()),
+                    CliMessages.timeCell(job.getNextNanos()),
+                    optionalCell(job.getCron()),
+                    optionalCell(job.getTimezone()),
+                    optionalCell(job.getLastOutput()));
+            Map<String, @Nullable Object> extraFields = new LinkedHashMap<>();
+            apiJob.fields()
+                    .forEach((key, value) -> extraFields.put(CONFLICTING_FIELDS.contains(key) ? key + "_details" : key, value));
+            jobs.extendLastRow(extraFields);
+            if (format() == OutputFormat.TABLE && !jobName.isEmpty()) {
+                addChecksSection(report, apiJob.objectListField("checks"));
             }
         }
-        showFitted(report, width);
+        printReportToFit(report, width);
         if (needsJson()
                 && reply.getJobsList().stream().anyMatch(job -> job.getJson().isEmpty())) {
-            say("some details are missing, because "
+            printMessage("some details are missing, because "
                     + (reply.hasAppliedIndex()
                             ? "a job is too large; /api/v2/jobs has them"
                             : "the node runs an earlier version"));
         }
-        if (!name.isEmpty()) {
-            reply.getJobsList().forEach(this::sayDetails);
+        if (!jobName.isEmpty()) {
+            reply.getJobsList().forEach(this::printDetails);
         }
         if (reply.getJobsCount() < reply.getTotal()) {
-            say("showing " + reply.getJobsCount() + " of " + reply.getTotal()
+            printMessage("showing " + reply.getJobsCount() + " of " + reply.getTotal()
                     + " jobs; --limit=0 without --offset shows all");
         }
         return ExitCode.DONE;
     }
 
-    private void showFitted(Report report, OptionalInt width) {
+    private void printReportToFit(Report report, OptionalInt width) {
 
-        List<String> hidden = width.isPresent() ? report.fitTo(width.getAsInt(), OPTIONAL_COLUMNS) : List.of();
-        show(report);
+        List<String> hidden = width.isPresent() ? report.fitToWidth(width.getAsInt(), OPTIONAL_COLUMNS) : List.of();
+        printReport(report);
         if (!hidden.isEmpty()) {
-            say("hidden: " + String.join(", ", hidden) + "; '| less -S' shows all");
+            printMessage("hidden: " + String.join(", ", hidden) + "; '| less -S' shows all");
         }
     }
 
@@ -167,8 +167,8 @@ public final class JobListCommand extends OnlineCommand {
      * Fetches the requested jobs page by page. A job whose state changes between pages moves in the list, and may be
      * returned twice; its latest row is kept.
      */
-    private ListJobsReply allPages(Endpoints endpoints) {
-        int rows = limit.rows(format());
+    private ListJobsReply fetchAllPages(Endpoints endpoints) {
+        int rows = limit.rowLimit(format());
         Map<String, JobSummary> jobs = new LinkedHashMap<>();
         int received = 0;
         ListJobsReply page;
@@ -176,11 +176,11 @@ public final class JobListCommand extends OnlineCommand {
             page = endpoints
                     .stub(timeout())
                     .listJobs(ListJobsRequest.newBuilder()
-                            .setJob(name)
+                            .setJob(jobName)
                             .setState(state)
                             .setSearch(search)
                             .setWithJson(needsJson())
-                            .setLimit(Math.min(rows - received, PAGE_MAX))
+                            .setLimit(Math.min(rows - received, PAGE_SIZE_MAX))
                             .setOffset(offset + received)
                             .build());
             if (!search.isEmpty() && !page.hasAppliedIndex()) {
@@ -193,41 +193,41 @@ public final class JobListCommand extends OnlineCommand {
     }
 
     private boolean needsJson() {
-        return format() != OutputFormat.TABLE || !name.isEmpty();
+        return format() != OutputFormat.TABLE || !jobName.isEmpty();
     }
 
-    private static void addChecks(Report report, List<ApiObject> checks) {
-        Report.Section section = report.section("checks")
-                .column("check")
-                .column("state")
-                .column("last_run")
-                .column("runs")
-                .column("explanation");
+    private static void addChecksSection(Report report, List<ApiObject> checks) {
+        Report.Section section = report.addSection("checks")
+                .addColumn("check")
+                .addColumn("state")
+                .addColumn("last_run")
+                .addColumn("runs")
+                .addColumn("explanation");
         for (ApiObject check : checks) {
-            String lastRun = check.text("push_time");
-            section.row(
-                    Cell.of(check.text("id")),
-                    state(check.text("state")),
-                    lastRun.isEmpty() ? Cell.nothing() : Cell.time(Instant.parse(lastRun), Instant.now()),
-                    Cell.of(check.objects("runs").stream()
-                            .map(run -> mark(run.text("result")))
+            String lastRun = check.stringField("push_time");
+            section.addRow(
+                    Cell.of(check.stringField("id")),
+                    stateCell(check.stringField("state")),
+                    lastRun.isEmpty() ? Cell.empty() : Cell.ofTime(Instant.parse(lastRun), Instant.now()),
+                    Cell.of(check.objectListField("runs").stream()
+                            .map(run -> runSymbol(run.stringField("result")))
                             .collect(Collectors.joining())),
-                    Cell.of(check.text("explanation")));
+                    Cell.of(check.stringField("explanation")));
         }
     }
 
-    private static String mark(String result) {
+    private static String runSymbol(String result) {
         return result.equals("ok") ? "." : result.equals("failed") ? "X" : "_";
     }
 
-    private static Cell orNothing(String text) {
-        return text.isEmpty() ? Cell.nothing() : Cell.of(text);
+    private static Cell optionalCell(String text) {
+        return text.isEmpty() ? Cell.empty() : Cell.of(text);
     }
 
-    private static Cell state(String word) {
-        return Cell.of(word)
-                .in(
-                        switch (word) {
+    private static Cell stateCell(String stateName) {
+        return Cell.of(stateName)
+                .withStyle(
+                        switch (stateName) {
                             case "failing" -> CellStyle.BAD;
                             case "overdue" -> CellStyle.WARNING;
                             case "ok" -> CellStyle.GOOD;
@@ -235,43 +235,43 @@ public final class JobListCommand extends OnlineCommand {
                         });
     }
 
-    private void explain(ApiObject job) {
-        job.text("explanation").lines().forEach(this::say);
-        List<ApiObject> checks = job.objects("checks");
+    private void printExplanation(ApiObject job) {
+        job.stringField("explanation").lines().forEach(this::printMessage);
+        List<ApiObject> checks = job.objectListField("checks");
         if (job.fields().get("check_count") instanceof Number count && count.intValue() > checks.size()) {
-            say("showing " + checks.size() + " of " + count + " checks, with problems first");
+            printMessage("showing " + checks.size() + " of " + count + " checks, with problems first");
         }
         checks.stream()
-                .flatMap(check -> check.objects("advice").stream())
+                .flatMap(check -> check.objectListField("advice").stream())
                 .distinct()
                 .forEach(advice -> {
-                    say(advice.text("text"));
-                    say("  in a ping: ?" + advice.text("parameter"));
-                    say("  or in the rules:");
-                    advice.text("rule").lines().forEach(line -> say("    " + line));
+                    printMessage(advice.stringField("text"));
+                    printMessage("  in a ping: ?" + advice.stringField("parameter"));
+                    printMessage("  or in the rules:");
+                    advice.stringField("rule").lines().forEach(line -> printMessage("    " + line));
                 });
     }
 
-    private void sayDetails(JobSummary job) {
-        explain(ApiObject.parse(job.getJson()));
-        job.getWarningsList().forEach(warning -> say("warning: " + warning));
+    private void printDetails(JobSummary job) {
+        printExplanation(ApiObject.parse(job.getJson()));
+        job.getWarningsList().forEach(warning -> printMessage("warning: " + warning));
         if (!job.getDescription().isEmpty()) {
-            say(job.getDescription());
+            printMessage(job.getDescription());
         }
         if (job.getNextNanos() != 0) {
-            say("the next run is expected at " + Instant.ofEpochSecond(0, job.getNextNanos()));
+            printMessage("the next run is expected at " + Instant.ofEpochSecond(0, job.getNextNanos()));
         }
         if (!job.getSuggestedRule().isEmpty()) {
-            say("no schedule can be inferred from its history; you can set one with a rule:");
-            job.getSuggestedRule().lines().forEach(line -> say("  " + line));
+            printMessage("no schedule can be inferred from its history; you can set one with a rule:");
+            job.getSuggestedRule().lines().forEach(line -> printMessage("  " + line));
         }
         if (!job.getLastOutput().isEmpty()) {
-            say("the output of its last failure ends with:");
-            job.getLastOutput().lines().forEach(line -> say("  " + line));
+            printMessage("the output of its last failure ends with:");
+            job.getLastOutput().lines().forEach(line -> printMessage("  " + line));
         }
     }
 
-    private static Cell interval(JobSummary job) {
+    private static Cell intervalCell(JobSummary job) {
         long seconds = job.getIntervalSeconds();
         if (seconds == 0) {
             return new Cell(
@@ -282,61 +282,61 @@ public final class JobListCommand extends OnlineCommand {
         if (!job.getCron().isEmpty()) {
 return Cell.of(seconds, job.getCron() + " " + job.getTimezone());
 }
-return Cell.of(seconds, job.getRegular() ? Cell.describe(Duration.ofSeconds(seconds)) : "irregular");
+return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSeconds(seconds)) : "irregular");
     }
 
     /**
      * Returns the cell for a job's recent runs. Structured output prefers the runs in the JSON API object, which have
      * more fields, but which older nodes do not send.
      */
-    private static Cell runs(JobSummary job, ApiObject api) {
+    private static Cell runsCell(JobSummary job, ApiObject apiJob) {
         List<Map<String, Object>> data = new ArrayList<>();
-        StringBuilder marks = new StringBuilder();
+        StringBuilder symbols = new StringBuilder();
         for (JobSummary.Run run : job.getRunsList()) {
-            Map<String, Object> each = new LinkedHashMap<>();
-            each.put("time", Instant.ofEpochSecond(0, run.getTimeNanos()).toString());
-            each.put("result", run.getResult());
+            Map<String, Object> runFields = new LinkedHashMap<>();
+            runFields.put("time", Instant.ofEpochSecond(0, run.getTimeNanos()).toString());
+            runFields.put("result", run.getResult());
             if (run.hasDurationNanos()) {
-                each.put(
+                runFields.put(
                         "duration_seconds",
                         Duration.ofNanos(run.getDurationNanos()).toMillis() / 1e3);
             }
-            data.add(each);
-            marks.append(mark(run.getResult()));
+            data.add(runFields);
+            symbols.append(runSymbol(run.getResult()));
         }
         return Cell.of(
-                Objects.requireNonNullElse(api.fields().get("runs"), data), marks.isEmpty() ? "-" : marks.toString());
+                Objects.requireNonNullElse(apiJob.fields().get("runs"), data), symbols.isEmpty() ? "-" : symbols.toString());
     }
 
     /**
      * Returns the cell for a job's failure reason. A table shows only the truncated first line, optionally preceded by
      * the failing group's labels other than {@code job}.
      */
-    private static Cell failure(JobSummary job, boolean namesGroups) {
+    private static Cell failureCell(JobSummary job, boolean showsLabels) {
         String line = job.getFailureReason().lines().findFirst().orElse("");
-        String where =
-                namesGroups && job.getFailureLabelsCount() > 1 ? withoutJob(job.getFailureLabelsList()) + " " : "";
+        String labelsPrefix =
+                showsLabels && job.getFailureLabelsCount() > 1 ? formatLabelsWithoutJob(job.getFailureLabelsList()) + " " : "";
         return line.isEmpty()
-                ? Cell.nothing()
-                : Cell.of(job.getFailureReason(), where + Utf16.cut(line, REASON_LENGTH_MAX));
+                ? Cell.empty()
+                : Cell.of(job.getFailureReason(), labelsPrefix + Utf16.truncate(line, REASON_LENGTH_MAX));
     }
 
-    private static Cell overdueGroups(JobSummary job, boolean namesGroups) {
+    private static Cell overdueGroupsCell(JobSummary job, boolean showsLabels) {
         List<List<Label>> keys = job.getFirstOverdueList().stream()
                 .map(GroupSummary::getLabelsList)
                 .toList();
-        String named = keys.stream()
-                .limit(GROUPS_NAMED_MAX)
-                .map(JobListCommand::withoutJob)
-                .collect(Collectors.joining(" ", ": ", job.getOverdueGroups() > GROUPS_NAMED_MAX ? " …" : ""));
+        String labelsSuffix = keys.stream()
+                .limit(GROUPS_SHOWN_MAX)
+                .map(JobListCommand::formatLabelsWithoutJob)
+                .collect(Collectors.joining(" ", ": ", job.getOverdueGroups() > GROUPS_SHOWN_MAX ? " …" : ""));
         return Cell.of(
-                keys.stream().map(key -> CliMessages.group(key).data()).toList(),
+                keys.stream().map(key -> CliMessages.labelsCell(key).data()).toList(),
                 keys.isEmpty()
                         ? "-"
-                        : job.getOverdueGroups() + " of " + job.getJudgedGroups() + (namesGroups ? named : ""));
+                        : job.getOverdueGroups() + " of " + job.getJudgedGroups() + (showsLabels ? labelsSuffix : ""));
     }
 
-    private static String withoutJob(List<Label> jobFirst) {
-        return Utf16.cut(CliMessages.group(jobFirst.subList(1, jobFirst.size())).text(), REASON_LENGTH_MAX);
+    private static String formatLabelsWithoutJob(List<Label> groupingLabels) {
+        return Utf16.truncate(CliMessages.labelsCell(groupingLabels.subList(1, groupingLabels.size())).text(), REASON_LENGTH_MAX);
     }
 }

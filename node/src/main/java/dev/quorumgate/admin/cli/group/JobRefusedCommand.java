@@ -25,20 +25,20 @@ public final class JobRefusedCommand extends OnlineCommand {
                 .listRefusedPushes(
                         ListRefusedPushesRequest.newBuilder().setJob(job).build());
         Report report = new Report();
-        Report.Section pushes = report.section("refused_pushes")
-                .column("time")
-                .column("job")
-                .column("request")
-                .column("source")
-                .column("node")
-                .number("status")
-                .number("count")
-                .column("reason");
+        Report.Section pushes = report.addSection("refused_pushes")
+                .addColumn("time")
+                .addColumn("job")
+                .addColumn("request")
+                .addColumn("source")
+                .addColumn("node")
+                .addNumberColumn("status")
+                .addNumberColumn("count")
+                .addColumn("reason");
         for (RefusedPush push : reply.getPushesList()) {
             // A caret below the offending line points at nothing once the lines are joined.
             String line = push.getReason().replaceAll("\n *\\^", "").replace("\n", "; ");
-            pushes.row(
-                    CliMessages.time(push.getTimeNanos()),
+            pushes.addRow(
+                    CliMessages.timeCell(push.getTimeNanos()),
                     Cell.of(push.getLabelsOrDefault("job", "")),
                     Cell.of(push.getRequest()),
                     Cell.of(push.getSource()),
@@ -47,13 +47,13 @@ public final class JobRefusedCommand extends OnlineCommand {
                     Cell.of(push.getCount()),
                     Cell.of(push.getReason(), line));
         }
-        show(report);
+        printReport(report);
 
-        reply.getSilentList().forEach(member -> say(missing(member)));
+        reply.getSilentList().forEach(member -> printMessage(unreachableMemberWarning(member)));
         return ExitCode.DONE;
     }
 
-    static String missing(String member) {
+    static String unreachableMemberWarning(String member) {
         return member + " does not respond, so the pushes that it rejected are missing";
     }
 }

@@ -31,10 +31,10 @@ import picocli.CommandLine.Parameters;
                         + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes the retirement.")
 public final class JobRetireCommand extends OnlineCommand {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The job.")
-    private Optional<String> name = Optional.empty();
+    private Optional<String> jobArgument = Optional.empty();
 
     @Option(names = "--job", paramLabel = "NAME", description = "The job, as an alternative to the argument.")
-    private Optional<String> job = Optional.empty();
+    private Optional<String> jobOption = Optional.empty();
 
     @Option(
             names = "-g",
@@ -56,86 +56,86 @@ public final class JobRetireCommand extends OnlineCommand {
             names = "--expect",
             paramLabel = "N",
             description = "Retire the job or check only if it has exactly N groups.")
-    private Optional<Long> expected = Optional.empty();
+    private Optional<Long> expectedCount = Optional.empty();
 
     @Option(names = "--yes", description = "Retire the job or check regardless of its number of groups.")
-    private boolean isSure;
+    private boolean isConfirmed;
 
     @Override
     protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(STEPS);
+        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
     }
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        RetireJobRequest.Builder request = request();
-        if (!isDryRun && (isSure || expected.isPresent())) {
-            expected.ifPresent(request::setExpectedCount);
+        RetireJobRequest.Builder request = buildRequest();
+        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+            expectedCount.ifPresent(request::setExpectedCount);
             return retire(endpoints, request);
         }
-        RetireJobReply found =
+        RetireJobReply preview =
                 endpoints.stub().retireJob(request.setDryRun(true).build());
-        if (found.getGroups() == 1 && !isDryRun) {
+        if (preview.getGroups() == 1 && !isDryRun) {
             return retire(endpoints, request.setDryRun(false).setExpectedCount(1));
         }
-        Report report = new Report().fact("matching", Cell.of(found.getGroups()));
-        Report.Section groups = report.section("groups").column("group");
-        found.getMatchingList().forEach(group -> groups.row(CliMessages.group(group.getLabelsList())));
-        showWithWarnings(report, found);
-        if (found.getMatchingCount() < found.getGroups()) {
-            say("showing " + found.getMatchingCount() + " of " + found.getGroups() + " groups");
+        Report report = new Report().addField("matching", Cell.of(preview.getGroups()));
+        Report.Section groups = report.addSection("groups").addColumn("group");
+        preview.getMatchingList().forEach(group -> groups.addRow(CliMessages.labelsCell(group.getLabelsList())));
+        printWithWarnings(report, preview);
+        if (preview.getMatchingCount() < preview.getGroups()) {
+            printMessage("showing " + preview.getMatchingCount() + " of " + preview.getGroups() + " groups");
         }
         if (isDryRun) {
             return ExitCode.DONE;
         }
-        say("nothing was retired: it has " + found.getGroups() + " groups; --expect=" + found.getGroups()
+        printMessage("nothing was retired: it has " + preview.getGroups() + " groups; --expect=" + preview.getGroups()
                 + " retires them, unless the count changes");
         return ExitCode.REFUSED;
     }
 
-    private RetireJobRequest.Builder request() {
-        if (name.isPresent() == job.isPresent()) {
-            throw usage("specify one job, as the argument or with --job");
+    private RetireJobRequest.Builder buildRequest() {
+        if (jobArgument.isPresent() == jobOption.isPresent()) {
+            throw usageError("specify one job, as the argument or with --job");
         }
         if (check.isPresent() && !labels.isEmpty()) {
-            throw usage("use -g or --check, not both");
+            throw usageError("use -g or --check, not both");
         }
-        RetireJobRequest.Builder request = RetireJobRequest.newBuilder().setJob(name.orElseGet(job::orElseThrow));
+        RetireJobRequest.Builder request = RetireJobRequest.newBuilder().setJob(jobArgument.orElseGet(jobOption::orElseThrow));
         check.ifPresent(request::setCheck);
         if (!labels.isEmpty()) {
             request.setCheck(labels.entrySet().stream()
-                    .map(label -> quoted(label.getKey()) + "=" + quoted(label.getValue()))
+                    .map(label -> quote(label.getKey()) + "=" + quote(label.getValue()))
                     .collect(Collectors.joining(",")));
         }
         return request;
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
     private ExitCode retire(Endpoints endpoints, RetireJobRequest.Builder request) {
         RetireJobReply reply = endpoints.stub().retireJob(request.build());
-        long id = reply.getDeletion();
-        showWithWarnings(
+        long deletionId = reply.getDeletion();
+        printWithWarnings(
                 new Report()
-                        .fact("deleted", Cell.of(reply.getGroups()))
-                        .fact("deletion", id == 0 ? Cell.nothing() : Cell.of(id)),
+                        .addField("deleted", Cell.of(reply.getGroups()))
+                        .addField("deletion", deletionId == 0 ? Cell.empty() : Cell.of(deletionId)),
                 reply);
-        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
-        if (id != 0) {
-            say("'quorumgate group restore --deletion " + id + "' undoes it");
+        CliMessages.notRestorableWarning(reply.getNotRestorable()).ifPresent(this::printMessage);
+        if (deletionId != 0) {
+            printMessage("'quorumgate group restore --deletion " + deletionId + "' undoes it");
         } else if (reply.getNotRestorable() < reply.getGroups()) {
-            say("'quorumgate group restore --dry-run' shows the deletion id needed to undo it");
+            printMessage("'quorumgate group restore --dry-run' shows the deletion id needed to undo it");
         }
         return ExitCode.DONE;
     }
 
-    private void showWithWarnings(Report report, RetireJobReply reply) {
-        show(
+    private void printWithWarnings(Report report, RetireJobReply reply) {
+        printReport(
                 format() == OutputFormat.TABLE
                         ? report
-                        : report.fact("warnings", Cell.of(List.copyOf(reply.getWarningsList()))));
-        reply.getWarningsList().forEach(warning -> say("warning: " + warning));
+                        : report.addField("warnings", Cell.of(List.copyOf(reply.getWarningsList()))));
+        reply.getWarningsList().forEach(warning -> printMessage("warning: " + warning));
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
  * notice the message that a list is truncated.
  */
 final class LimitOption {
-    static final int OF_TABLES = 100;
+    static final int TABLE_DEFAULT = 100;
 
     @Option(
             names = "--limit",
@@ -19,8 +19,8 @@ final class LimitOption {
             description = "Maximum number of rows; 0 for all. Default: 100 in a table, all in JSON and YAML.")
     private Optional<Integer> limit = Optional.empty();
 
-    int rows(OutputFormat format) {
-        int rows = limit.orElse(format == OutputFormat.TABLE ? OF_TABLES : 0);
+    int rowLimit(OutputFormat format) {
+        int rows = limit.orElse(format == OutputFormat.TABLE ? TABLE_DEFAULT : 0);
         if (rows < 0) {
             throw new CliException(ExitCode.USAGE, "--limit: expected a number of rows, or 0 for all, got " + rows);
         }

@@ -61,30 +61,30 @@ public final class PushCliCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) throws IOException {
         if (group.labels().isEmpty()) {
-            throw usage("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
+            throw usageError("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
         PushReply reply = send(
                 endpoints,
                 PushRequest.newBuilder()
                         .addAllLabels(group.labels())
                         .setContentType(contentType)
-                        .setBody(body())
+                        .setBody(readBody())
                         .setReplaceGroup(isReplacing)
                         .setDryRun(isDryRun)
                         .setIdempotencyKey(idempotencyKey)
                         .build());
-        boolean isTaken = reply.getStatus() < 400;
-        show(new Report()
-                .fact("accepted", Cell.yesOrNo(isTaken))
-                .fact("dry_run", Cell.yesOrNo(isDryRun))
-                .fact("status", Cell.of(reply.getStatus()))
-                .fact("text", Cell.of(reply.getText()))
-                .fact("families", Cell.of(reply.getFamilies()))
-                .fact("series", Cell.of(reply.getSeries())));
+        boolean isAccepted = reply.getStatus() < 400;
+        printReport(new Report()
+                .addField("accepted", Cell.ofYesNo(isAccepted))
+                .addField("dry_run", Cell.ofYesNo(isDryRun))
+                .addField("status", Cell.of(reply.getStatus()))
+                .addField("text", Cell.of(reply.getText()))
+                .addField("families", Cell.of(reply.getFamilies()))
+                .addField("series", Cell.of(reply.getSeries())));
         if (!reply.getHint().isEmpty()) {
-            say("hint: " + reply.getHint());
+            printMessage("hint: " + reply.getHint());
         }
-        return isTaken ? ExitCode.DONE : ExitCode.FAILED;
+        return isAccepted ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private PushReply send(Endpoints endpoints, PushRequest request) {
@@ -92,13 +92,13 @@ public final class PushCliCommand extends OnlineCommand {
             return endpoints.stub().push(request);
         } catch (StatusRuntimeException e) {
             if (!isDryRun && isOutcomeUnknown(e)) {
-                say("to retry this push without counting it twice, add --idempotency-key=" + idempotencyKey);
+                printMessage("to retry this push without counting it twice, add --idempotency-key=" + idempotencyKey);
             }
             throw e;
         }
     }
 
-    private ByteString body() throws IOException {
+    private ByteString readBody() throws IOException {
         if (file.equals(STANDARD_INPUT)) {
             return ByteString.readFrom(System.in);
         }

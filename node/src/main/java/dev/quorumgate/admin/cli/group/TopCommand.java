@@ -31,38 +31,38 @@ public final class TopCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (limit < 1) {
-            throw usage("--limit: expected a number of at least 1, got " + limit);
+            throw usageError("--limit: expected a number of at least 1, got " + limit);
         }
         TopReply reply =
                 endpoints.stub().top(TopRequest.newBuilder().setLimit(limit).build());
-        Report report = new Report().fact("answered_by", Cell.of(reply.getAnsweredBy()));
-        Report.Section groups = GroupListCommand.section(report, "groups");
-        reply.getGroupsBySeriesList().forEach(group -> GroupListCommand.add(groups, group));
-        Report.Section jobs = report.section("jobs")
-                .column("job")
-                .number("groups")
-                .number("series")
-                .number("bytes");
+        Report report = new Report().addField("answered_by", Cell.of(reply.getAnsweredBy()));
+        Report.Section groups = GroupListCommand.addGroupSection(report, "groups");
+        reply.getGroupsBySeriesList().forEach(group -> GroupListCommand.addGroupRow(groups, group));
+        Report.Section jobs = report.addSection("jobs")
+                .addColumn("job")
+                .addNumberColumn("groups")
+                .addNumberColumn("series")
+                .addNumberColumn("bytes");
         for (TopReply.Job job : reply.getJobsBySeriesList()) {
-            jobs.row(
+            jobs.addRow(
                     Cell.of(job.getJob()),
                     Cell.of(job.getGroups()),
                     Cell.of(job.getSeries()),
-                    Cell.bytes(job.getBytes()));
+                    Cell.ofBytes(job.getBytes()));
         }
-        Report.Section refused = report.section("refused_jobs")
-                .column("job", "REFUSED JOB")
-                .number("refused")
-                .column("last_reason");
+        Report.Section refused = report.addSection("refused_jobs")
+                .addColumn("job", "REFUSED JOB")
+                .addNumberColumn("refused")
+                .addColumn("last_reason");
         for (TopReply.RefusedJob job : reply.getJobsByRefusalsList()) {
-            refused.row(Cell.of(job.getJob()), Cell.of(job.getRefused()), Cell.of(job.getLastReason()));
+            refused.addRow(Cell.of(job.getJob()), Cell.of(job.getRefused()), Cell.of(job.getLastReason()));
         }
-        show(report);
+        printReport(report);
         if (limit > ROWS_MAX && reply.getGroupsBySeriesCount() == ROWS_MAX) {
-            say("each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
+            printMessage("each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
         }
         if (reply.getSilentCount() > 0) {
-            say("rejected pushes counted by " + String.join(", ", reply.getSilentList())
+            printMessage("rejected pushes counted by " + String.join(", ", reply.getSilentList())
                     + " are missing, because there was no response");
         }
         return ExitCode.DONE;

@@ -23,7 +23,7 @@ public final class WipeCommand extends OnlineCommand {
 
     @Override
     protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(STEPS);
+        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
     }
 
     @Override
@@ -34,11 +34,11 @@ public final class WipeCommand extends OnlineCommand {
                         .setClusterId(clusterId)
                         .setDryRun(isDryRun)
                         .build());
-        show(new Report()
-                .fact("dry_run", Cell.yesOrNo(isDryRun))
-                .fact("groups", Cell.of(reply.getGroups()))
-                .fact("series", Cell.of(reply.getSeries())));
-        CliMessages.notRestorable(reply.getNotRestorable()).ifPresent(this::say);
+        printReport(new Report()
+                .addField("dry_run", Cell.ofYesNo(isDryRun))
+                .addField("groups", Cell.of(reply.getGroups()))
+                .addField("series", Cell.of(reply.getSeries())));
+        CliMessages.notRestorableWarning(reply.getNotRestorable()).ifPresent(this::printMessage);
         return ExitCode.DONE;
     }
 }

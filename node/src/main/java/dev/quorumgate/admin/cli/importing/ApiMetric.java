@@ -26,13 +26,13 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
 
     /** Wraps a metric's JSON object, and sorts its labels by name. */
     static ApiMetric of(MetricType type, Map<?, ?> json) throws SourceException {
-        return new ApiMetric(type, labels(JsonTrees.map(json, "labels")), json);
+        return new ApiMetric(type, parseLabels(QueryApiJson.requireObject(json, "labels")), json);
     }
 
-    static List<Label> labels(Map<?, ?> json) throws SourceException {
+    static List<Label> parseLabels(Map<?, ?> json) throws SourceException {
         List<Label> labels = new ArrayList<>(json.size());
-        for (Map.Entry<?, ?> each : json.entrySet()) {
-            labels.add(new Label(String.valueOf(each.getKey()), JsonTrees.text(each.getValue(), "labels")));
+        for (Map.Entry<?, ?> entry : json.entrySet()) {
+            labels.add(new Label(String.valueOf(entry.getKey()), QueryApiJson.castToString(entry.getValue(), "labels")));
         }
         labels.sort(Label.BY_NAME);
         return List.copyOf(labels);
@@ -42,21 +42,21 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
      * Returns the pushed metric in protobuf form, or empty if the query API omits some of its data, as it does for
      * native histograms.
      */
-    Optional<Metric> metric() throws SourceException {
+    Optional<Metric> toProto() throws SourceException {
         Metric.Builder metric = Metric.newBuilder();
         for (Label label : labels) {
             metric.addLabel(LabelPair.newBuilder().setName(label.name()).setValue(label.value()));
         }
         switch (type) {
-            case COUNTER -> metric.setCounter(Counter.newBuilder().setValue(number("value")));
-            case GAUGE -> metric.setGauge(Gauge.newBuilder().setValue(number("value")));
-            case UNTYPED -> metric.setUntyped(Untyped.newBuilder().setValue(number("value")));
-            case SUMMARY -> metric.setSummary(summary());
+            case COUNTER -> metric.setCounter(Counter.newBuilder().setValue(readDouble("value")));
+            case GAUGE -> metric.setGauge(Gauge.newBuilder().setValue(readDouble("value")));
+            case UNTYPED -> metric.setUntyped(Untyped.newBuilder().setValue(readDouble("value")));
+            case SUMMARY -> metric.setSummary(buildSummary());
             case HISTOGRAM, GAUGE_HISTOGRAM -> {
                 if (!(json.get(BUCKETS) instanceof Map<?, ?> buckets)) {
                     return Optional.empty();
                 }
-                metric.setHistogram(histogram(buckets));
+                metric.setHistogram(buildHistogram(buckets));
             }
         }
         return Optional.of(metric.build());
@@ -68,12 +68,12 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
      */
     boolean isSameStateAs(Metric scraped) throws SourceException {
         return switch (type) {
-            case COUNTER -> isSame("value", scraped.getCounter().getValue());
-            case GAUGE -> isSame("value", scraped.getGauge().getValue());
-            case UNTYPED -> isSame("value", scraped.getUntyped().getValue());
+            case COUNTER -> hasFieldValue("value", scraped.getCounter().getValue());
+            case GAUGE -> hasFieldValue("value", scraped.getGauge().getValue());
+            case UNTYPED -> hasFieldValue("value", scraped.getUntyped().getValue());
             case SUMMARY ->
                 isSameCount(scraped.getSummary().getSampleCount(), 0)
-                        && isSame("sum", scraped.getSummary().getSampleSum());
+                        && hasFieldValue("sum", scraped.getSummary().getSampleSum());
             case HISTOGRAM -> isSameHistogram(scraped.getHistogram());
             // The Pushgateway's query API shows no values for gauge histograms.
             case GAUGE_HISTOGRAM -> !json.containsKey("count") || isSameHistogram(scraped.getHistogram());
@@ -82,54 +82,54 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
 
     private boolean isSameHistogram(Histogram scraped) throws SourceException {
         return isSameCount(scraped.getSampleCount(), scraped.getSampleCountFloat())
-                && isSame("sum", scraped.getSampleSum());
+                && hasFieldValue("sum", scraped.getSampleSum());
     }
 
     /**
      * Returns whether this metric's sample count equals a scraped count.
      *
-     * @param fraction the floating-point count, which overrides the integer count if positive
+     * @param floatCount the floating-point count, which overrides the integer count if positive
      */
-    private boolean isSameCount(long whole, double fraction) throws SourceException {
-        return fraction > 0
-                ? isSame("count", fraction)
-                : asWhole(JsonTrees.string(json, "count")).equals(Optional.of(whole));
+    private boolean isSameCount(long integerCount, double floatCount) throws SourceException {
+        return floatCount > 0
+                ? hasFieldValue("count", floatCount)
+                : tryParseCount(QueryApiJson.requireString(json, "count")).equals(Optional.of(integerCount));
     }
 
-    private boolean isSame(String what, double scraped) throws SourceException {
-        return Double.compare(number(what), scraped) == 0;
+    private boolean hasFieldValue(String field, double scraped) throws SourceException {
+        return Double.compare(readDouble(field), scraped) == 0;
     }
 
-    private Summary.Builder summary() throws SourceException {
+    private Summary.Builder buildSummary() throws SourceException {
         Summary.Builder summary =
-                Summary.newBuilder().setSampleCount(whole("count")).setSampleSum(number("sum"));
+                Summary.newBuilder().setSampleCount(readCount("count")).setSampleSum(readDouble("sum"));
         List<Quantile> quantiles = new ArrayList<>();
-        for (Map.Entry<?, ?> each : JsonTrees.map(json, "quantiles").entrySet()) {
+        for (Map.Entry<?, ?> entry : QueryApiJson.requireObject(json, "quantiles").entrySet()) {
             quantiles.add(Quantile.newBuilder()
-                    .setQuantile(parse(each.getKey(), "quantiles"))
-                    .setValue(parse(each.getValue(), "quantiles"))
+                    .setQuantile(parseDouble(entry.getKey(), "quantiles"))
+                    .setValue(parseDouble(entry.getValue(), "quantiles"))
                     .build());
         }
         quantiles.sort(Comparator.comparingDouble(Quantile::getQuantile));
         return summary.addAllQuantile(quantiles);
     }
 
-    private Histogram.Builder histogram(Map<?, ?> json) throws SourceException {
-        Histogram.Builder histogram = Histogram.newBuilder().setSampleSum(number("sum"));
-        Optional<Long> count = asWhole(JsonTrees.string(this.json, "count"));
+    private Histogram.Builder buildHistogram(Map<?, ?> bucketsJson) throws SourceException {
+        Histogram.Builder histogram = Histogram.newBuilder().setSampleSum(readDouble("sum"));
+        Optional<Long> count = tryParseCount(QueryApiJson.requireString(this.json, "count"));
         if (count.isPresent()) {
             histogram.setSampleCount(count.get());
         } else {
-            histogram.setSampleCountFloat(number("count"));
+            histogram.setSampleCountFloat(readDouble("count"));
         }
         List<Bucket> buckets = new ArrayList<>();
-        for (Map.Entry<?, ?> each : json.entrySet()) {
-            Bucket.Builder bucket = Bucket.newBuilder().setUpperBound(parse(each.getKey(), BUCKETS));
-            Optional<Long> inBucket = asWhole(JsonTrees.text(each.getValue(), BUCKETS));
-            if (inBucket.isPresent()) {
-                bucket.setCumulativeCount(inBucket.get());
+        for (Map.Entry<?, ?> entry : bucketsJson.entrySet()) {
+            Bucket.Builder bucket = Bucket.newBuilder().setUpperBound(parseDouble(entry.getKey(), BUCKETS));
+            Optional<Long> bucketCount = tryParseCount(QueryApiJson.castToString(entry.getValue(), BUCKETS));
+            if (bucketCount.isPresent()) {
+                bucket.setCumulativeCount(bucketCount.get());
             } else {
-                bucket.setCumulativeCountFloat(parse(each.getValue(), BUCKETS));
+                bucket.setCumulativeCountFloat(parseDouble(entry.getValue(), BUCKETS));
             }
             buckets.add(bucket.build());
         }
@@ -137,21 +137,21 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         return histogram.addAllBucket(buckets);
     }
 
-    private long whole(String key) throws SourceException {
-        String text = JsonTrees.string(json, key);
-        return asWhole(text)
+    private long readCount(String key) throws SourceException {
+        String text = QueryApiJson.requireString(json, key);
+        return tryParseCount(text)
                 .orElseThrow(() -> new SourceException(
                         "its query API has the " + key + " \"" + text + "\", which is not " + "a count"));
     }
 
-    private double number(String key) throws SourceException {
-        return parse(JsonTrees.string(json, key), key);
+    private double readDouble(String key) throws SourceException {
+        return parseDouble(QueryApiJson.requireString(json, key), key);
     }
 
     /**
      * Parses an unsigned integer. Returns empty for a floating-point count, which has a decimal point or an exponent.
      */
-    private static Optional<Long> asWhole(String text) {
+    private static Optional<Long> tryParseCount(String text) {
         try {
             return Optional.of(Long.parseUnsignedLong(text));
         } catch (NumberFormatException e) {
@@ -159,8 +159,8 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         }
     }
 
-    private static double parse(Object text, String what) throws SourceException {
-        String number = JsonTrees.text(text, what);
+    private static double parseDouble(Object text, String field) throws SourceException {
+        String number = QueryApiJson.castToString(text, field);
         try {
             return switch (number) {
                 case "+Inf" -> Double.POSITIVE_INFINITY;
@@ -168,7 +168,7 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
                 default -> Double.parseDouble(number);
             };
         } catch (NumberFormatException e) {
-            throw new SourceException("its query API has \"" + number + "\" instead of a number of " + what
+            throw new SourceException("its query API has \"" + number + "\" instead of a number of " + field
                     + "; it is not a Pushgateway");
         }
     }

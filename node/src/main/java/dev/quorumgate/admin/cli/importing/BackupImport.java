@@ -9,7 +9,7 @@ import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.storage.backup.DamagedBackupException;
+import dev.quorumgate.storage.backup.CorruptBackupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,13 +24,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Imports the selected groups from a backup file that has already been checked for corruption. */
-record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey> selected) {
+record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<GroupingKey> selector) {
     /**
      * The result of importing one group from a backup.
      *
      * @param refusal why the cluster rejected the group, or empty if the group was accepted
      */
-    record Imported(
+    record ImportedGroup(
             GroupingKey key,
             int families,
             long series,
@@ -42,37 +42,37 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
      * Opens and validates a backup file. If the path is a directory, uses this cluster's newest backup that contains a
      * selected group.
      */
-    static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selected, Consumer<String> warnings)
+    static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selector, Consumer<String> warnings)
             throws IOException {
         if (!Files.isDirectory(path)) {
-            return checked(path, selected)
+            return openIfMatching(path, selector)
                     .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "'" + path + "' has no matching group"));
         }
-        List<BackupResolver.Found> all = BackupResolver.in(path, warnings);
-        for (BackupResolver.Found each : all) {
+        List<BackupResolver.FoundBackup> backups = BackupResolver.listBackups(path, warnings);
+        for (BackupResolver.FoundBackup backup : backups) {
             Optional<BackupImport> found =
-                    each.manifest().clusterId().equals(clusterId) ? checked(each.file(), selected) : Optional.empty();
+                    backup.manifest().clusterId().equals(clusterId) ? openIfMatching(backup.file(), selector) : Optional.empty();
             if (found.isPresent()) {
                 return found.get();
             }
         }
         throw new CliException(
                 ExitCode.NOT_FOUND,
-                all.stream().anyMatch(each -> each.manifest().clusterId().equals(clusterId))
+                backups.stream().anyMatch(backup -> backup.manifest().clusterId().equals(clusterId))
                         ? "no backup in '" + path + "' has a matching group; check --job and --match"
                         : "'" + path + "' has no backup of this cluster (" + clusterId + ")"
-                                + BackupResolver.newestOfEachCluster(all));
+                                + BackupResolver.describeNewestPerCluster(backups));
     }
 
-    private static Optional<BackupImport> checked(Path file, Predicate<GroupingKey> selected) throws IOException {
+    private static Optional<BackupImport> openIfMatching(Path file, Predicate<GroupingKey> selector) throws IOException {
         boolean[] hasMatch = {false};
         try {
-            BackupFile.Outline outline =
-                    BackupFile.readGroups(file, group -> hasMatch[0] |= selected.test(group.key()));
-            return hasMatch[0] || !outline.rest().gone(selected, Set.of()).isEmpty()
-                    ? Optional.of(new BackupImport(file, outline, selected))
+            BackupFile.NonGroupContent outline =
+                    BackupFile.readGroups(file, group -> hasMatch[0] |= selector.test(group.key()));
+            return hasMatch[0] || !outline.rest().selectTombstones(selector, Set.of()).isEmpty()
+                    ? Optional.of(new BackupImport(file, outline, selector))
                     : Optional.empty();
-        } catch (DamagedBackupException e) {
+        } catch (CorruptBackupException e) {
             throw new CliException(ExitCode.FAILED, "nothing was imported from '" + file + "': " + e.getMessage());
         }
     }
@@ -80,36 +80,36 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
     /**
      * Sends the selected groups and group tombstones to the cluster, and reports the result for each.
      *
-     * @param cluster performs the push RPC; must be thread-safe
+     * @param pushRpc performs the push RPC; must be thread-safe
      */
-    void run(Function<PushRequest, PushReply> cluster, Consumer<Imported> results) throws IOException {
-        try (CallPipeline<Imported> calls = new CallPipeline<>(results)) {
+    void run(Function<PushRequest, PushReply> pushRpc, Consumer<ImportedGroup> onResult) throws IOException {
+        try (CallPipeline<ImportedGroup> calls = new CallPipeline<>(onResult)) {
             Set<String> storedJobs = new HashSet<>();
             BackupFile.readGroups(file, group -> {
-                if (selected.test(group.key())) {
-                    if (outline.rest().settingsOfJobs().containsKey(group.key().job())) {
+                if (selector.test(group.key())) {
+                    if (outline.rest().settingsByJob().containsKey(group.key().job())) {
                         storedJobs.add(group.key().job());
                     }
-                    calls.submit(() -> send(cluster, group, false));
+                    calls.submit(() -> importGroup(pushRpc, group, false));
                 }
             });
-            outline.rest().gone(selected, storedJobs).forEach(group -> calls.submit(() -> send(cluster, group, true)));
-            calls.finish();
+            outline.rest().selectTombstones(selector, storedJobs).forEach(group -> calls.submit(() -> importGroup(pushRpc, group, true)));
+            calls.awaitAll();
         }
     }
 
-    private Imported send(Function<PushRequest, PushReply> cluster, Group group, boolean isGone)
+    private ImportedGroup importGroup(Function<PushRequest, PushReply> pushRpc, Group group, boolean isTombstone)
             throws InterruptedException {
         Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
         Optional<String> refusal = Optional.empty();
-        for (PushRequest part : GroupSplitter.of(
+        for (PushRequest request : GroupSplitter.toRequests(
                 group,
                 new GroupSplitter.Context(
                         outline.manifest().position().timeNanos(),
-                        isGone,
+                        isTombstone,
                         Optional.ofNullable(
-                                outline.rest().settingsOfJobs().get(group.key().job()))))) {
-            PushReply reply = GroupUploader.reply(cluster, part);
+                                outline.rest().settingsByJob().get(group.key().job()))))) {
+            PushReply reply = GroupUploader.pushWithRetry(pushRpc, request);
             if (reply.getStatus() != GroupUploader.STATUS_OK) {
                 refusal = Optional.of(reply.getText());
                 break;
@@ -118,7 +118,7 @@ record BackupImport(Path file, BackupFile.Outline outline, Predicate<GroupingKey
                     .filter(effect -> reply.getBackupEffectsList().contains(effect.name()))
                     .forEach(effects::add);
         }
-        return new Imported(
+        return new ImportedGroup(
                 group.key(),
                 group.families().size(),
                 group.families().seriesCount(),

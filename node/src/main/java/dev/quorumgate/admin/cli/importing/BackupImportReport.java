@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.base.CliMessages;
-import dev.quorumgate.admin.cli.importing.BackupImport.Imported;
+import dev.quorumgate.admin.cli.importing.BackupImport.ImportedGroup;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.CellStyle;
 import dev.quorumgate.admin.cli.output.Report;
@@ -31,36 +31,36 @@ final class BackupImportReport {
     }
 
     private final boolean isDryRun;
-    private final boolean isForPeople;
-    private final Map<Result, Long> results = new EnumMap<>(Result.class);
-    private final Map<BackupEffect, Long> effects = new EnumMap<>(BackupEffect.class);
-    private final List<Imported> listed = new ArrayList<>();
-    private long groups;
-    private long unlisted;
-    private long series;
+    private final boolean isTableOutput;
+    private final Map<Result, Long> resultCounts = new EnumMap<>(Result.class);
+    private final Map<BackupEffect, Long> effectCounts = new EnumMap<>(BackupEffect.class);
+    private final List<ImportedGroup> listedGroups = new ArrayList<>();
+    private long groupCount;
+    private long unlistedCount;
+    private long seriesCount;
     private boolean hasExports;
 
-    BackupImportReport(boolean isDryRun, boolean isForPeople) {
+    BackupImportReport(boolean isDryRun, boolean isTableOutput) {
         this.isDryRun = isDryRun;
-        this.isForPeople = isForPeople;
+        this.isTableOutput = isTableOutput;
     }
 
-    void add(Imported group) {
+    void add(ImportedGroup group) {
         Result result = classify(group);
-        groups++;
-        group.effects().forEach(effect -> effects.merge(effect, 1L, Long::sum));
+        groupCount++;
+        group.effects().forEach(effect -> effectCounts.merge(effect, 1L, Long::sum));
         if (result == Result.STORED) {
-            series += group.series();
+            seriesCount += group.series();
             hasExports |= group.hasExports();
         }
-        if (results.merge(result, 1L, Long::sum) <= (isForPeople ? TABLE_ROWS_MAX : DATA_ROWS_MAX)) {
-            listed.add(group);
+        if (resultCounts.merge(result, 1L, Long::sum) <= (isTableOutput ? TABLE_ROWS_MAX : DATA_ROWS_MAX)) {
+            listedGroups.add(group);
         } else {
-            unlisted++;
+            unlistedCount++;
         }
     }
 
-    private static Result classify(Imported group) {
+    private static Result classify(ImportedGroup group) {
         if (group.refusal().isPresent()) {
             return Result.REFUSED;
         }
@@ -70,17 +70,17 @@ final class BackupImportReport {
         return group.effects().isEmpty() ? Result.UNCHANGED : Result.PUSHED_SINCE;
     }
 
-    private static boolean hasChanged(Imported group) {
+    private static boolean hasChanged(ImportedGroup group) {
         return Stream.of(BackupEffect.STORED, BackupEffect.ADDED, BackupEffect.RUNS)
                 .anyMatch(group.effects()::contains);
     }
 
-    long groups() {
-        return groups;
+    long groupCount() {
+        return groupCount;
     }
 
     boolean hasRefusals() {
-        return results.containsKey(Result.REFUSED);
+        return resultCounts.containsKey(Result.REFUSED);
     }
 
     /**
@@ -88,73 +88,73 @@ final class BackupImportReport {
      *
      * @param rules the text of the cluster's current rules, for comparison with the backup's rules
      */
-    Report of(BackupImport backup, String rules) {
+    Report build(BackupImport backup, String rules) {
         BackupManifest manifest = backup.outline().manifest();
         Report report = new Report()
-                .fact("source", Cell.of(backup.file().toString()))
-                .fact("source_version", Cell.of(manifest.version()))
-                .fact("taken", Cell.time(manifest.taken(), Instant.now()))
-                .fact("dry_run", Cell.of(isDryRun))
-                .fact("stored", would("stored"), total(Result.STORED))
-                .fact("series", Cell.of(series))
-                .fact("unchanged", total(Result.UNCHANGED))
-                .fact("newer_here", "pushed here since", total(Result.PUSHED_SINCE))
-                .fact("refused", total(Result.REFUSED))
-                .fact(
+                .addField("source", Cell.of(backup.file().toString()))
+                .addField("source_version", Cell.of(manifest.version()))
+                .addField("taken", Cell.ofTime(manifest.takenAt(), Instant.now()))
+                .addField("dry_run", Cell.of(isDryRun))
+                .addField("stored", prefixIfDryRun("stored"), formatGroupCount(Result.STORED))
+                .addField("series", Cell.of(seriesCount))
+                .addField("unchanged", formatGroupCount(Result.UNCHANGED))
+                .addField("newer_here", "pushed here since", formatGroupCount(Result.PUSHED_SINCE))
+                .addField("refused", formatGroupCount(Result.REFUSED))
+                .addField(
                         "totals_added",
                         "totals",
                         Cell.of(
-                                count(BackupEffect.ADDED),
-                                would("added") + " in " + count(BackupEffect.ADDED)
+                                countGroups(BackupEffect.ADDED),
+                                prefixIfDryRun("added") + " in " + countGroups(BackupEffect.ADDED)
                                         + " groups that have started from zero since the backup"))
-                .fact(
+                .addField(
                         "runs_restored",
                         "runs",
                         Cell.of(
-                                count(BackupEffect.RUNS),
-                                would("restored") + " in " + count(BackupEffect.RUNS)
+                                countGroups(BackupEffect.RUNS),
+                                prefixIfDryRun("restored") + " in " + countGroups(BackupEffect.RUNS)
                                         + " groups, with their settings, and without unfinished runs"))
-                .fact("rules_differ", "rules", rules(backup.outline().rest().rules(), rules));
-        Report.Section section = report.section("groups")
-                .column("group")
-                .number("families")
-                .number("series")
-                .column("result");
-        for (Imported each : listed) {
-            section.row(
-                    CliMessages.group(GroupUploader.labels(each.key())),
-                    Cell.of(each.families()),
-                    Cell.of(each.series()),
-                    result(each));
+                .addField("rules_differ", "rules", formatRulesComparison(backup.outline().rest().rules(), rules));
+        Report.Section section = report.addSection("groups")
+                .addColumn("group")
+                .addNumberColumn("families")
+                .addNumberColumn("series")
+                .addColumn("result");
+        for (ImportedGroup group : listedGroups) {
+            section.addRow(
+                    CliMessages.labelsCell(GroupUploader.toProtoLabels(group.key())),
+                    Cell.of(group.families()),
+                    Cell.of(group.series()),
+                    formatResult(group));
         }
         return report;
     }
 
-    private static Cell rules(String saved, String present) {
-        if (saved.isBlank() || saved.equals(present)) {
+    private static Cell formatRulesComparison(String backupRules, String currentRules) {
+        if (backupRules.isBlank() || backupRules.equals(currentRules)) {
             return Cell.of(
-                    !saved.equals(present),
-                    "not imported; the backup has " + (saved.isBlank() ? "none" : "the same rules"));
+                    !backupRules.equals(currentRules),
+                    "not imported; the backup has " + (backupRules.isBlank() ? "none" : "the same rules"));
         }
         return Cell.of(
                         true,
                         "not imported, and they differ from the cluster's; totals need their aggregation rule,"
                                 + " and 'backup inspect FILE --rules' prints the backup's rules")
-                .in(CellStyle.WARNING);
+                .withStyle(CellStyle.WARNING);
     }
 
-    List<String> messages() {
+    List<String> buildMessages() {
         List<String> messages = new ArrayList<>();
-        if (count(BackupEffect.NEWER_IN_TRASH) > 0) {
-            messages.add("warning: " + count(BackupEffect.NEWER_IN_TRASH)
+        if (countGroups(BackupEffect.NEWER_IN_TRASH) > 0) {
+            messages.add("warning: " + countGroups(BackupEffect.NEWER_IN_TRASH)
                     + " groups were pushed between the backup and their deletion"
                     + (isDryRun
                             ? "; run 'quorumgate group restore' first, because the trash still has that state"
                             : ", and lack those pushes"));
         }
-        if (count(BackupEffect.GAUGES_KEPT) > 0) {
+        if (countGroups(BackupEffect.GAUGES_KEPT) > 0) {
             messages.add(
-                    "warning: summed gauges in " + count(BackupEffect.GAUGES_KEPT)
+                    "warning: summed gauges in " + countGroups(BackupEffect.GAUGES_KEPT)
                             + " groups keep their current values, because it is unknown whether they include the backup's values");
         }
         if (hasExports) {
@@ -162,33 +162,33 @@ final class BackupImportReport {
                     + " a process with cumulative values that has run since before the backup is counted twice;"
                     + " 'backup restore' avoids that");
         }
-        if (!results.containsKey(Result.STORED) && !hasRefusals()) {
+        if (!resultCounts.containsKey(Result.STORED) && !hasRefusals()) {
             messages.add(
                     "there is nothing to restore from this backup; if the data was lost before the backup, specify an older file");
         }
-        if (unlisted > 0) {
-            messages.add(unlisted + " more groups are not listed; --job and --match narrow the selection");
+        if (unlistedCount > 0) {
+            messages.add(unlistedCount + " more groups are not listed; --job and --match narrow the selection");
         }
         return messages;
     }
 
-    private Cell result(Imported group) {
+    private Cell formatResult(ImportedGroup group) {
         if (group.refusal().isPresent()) {
             return Cell.of((hasChanged(group) ? "refused in part: " : "refused: ")
                             + group.refusal().get())
-                    .in(CellStyle.BAD);
+                    .withStyle(CellStyle.BAD);
         }
         return Cell.of(
                 group.effects().isEmpty()
                         ? "unchanged"
-                        : group.effects().stream().map(this::text).collect(Collectors.joining("; ")));
+                        : group.effects().stream().map(this::describeEffect).collect(Collectors.joining("; ")));
     }
 
-    private String text(BackupEffect effect) {
+    private String describeEffect(BackupEffect effect) {
         return switch (effect) {
-            case STORED -> would("stored");
-            case ADDED -> would("added to the totals");
-            case RUNS -> "runs " + would("restored");
+            case STORED -> prefixIfDryRun("stored");
+            case ADDED -> prefixIfDryRun("added to the totals");
+            case RUNS -> "runs " + prefixIfDryRun("restored");
             case PUSHED_SINCE -> "later pushes stay";
             case TOTALS_KEPT -> "totals that began before the backup stay";
             case GAUGES_KEPT -> "summed gauges stay";
@@ -196,16 +196,16 @@ final class BackupImportReport {
         };
     }
 
-    private String would(String participle) {
+    private String prefixIfDryRun(String participle) {
         return isDryRun ? "would be " + participle : participle;
     }
 
-    private long count(BackupEffect effect) {
-        return effects.getOrDefault(effect, 0L);
+    private long countGroups(BackupEffect effect) {
+        return effectCounts.getOrDefault(effect, 0L);
     }
 
-    private Cell total(Result result) {
-        long count = results.getOrDefault(result, 0L);
-        return Cell.of(count, CliMessages.groups(count));
+    private Cell formatGroupCount(Result result) {
+        long count = resultCounts.getOrDefault(result, 0L);
+        return Cell.of(count, CliMessages.formatGroupCount(count));
     }
 }

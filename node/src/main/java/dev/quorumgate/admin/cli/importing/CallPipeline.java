@@ -13,18 +13,18 @@ import java.util.function.Consumer;
 
 /** Runs a bounded number of calls concurrently, and delivers their results in submission order. Not thread-safe. */
 final class CallPipeline<T> implements AutoCloseable {
-    private static final int AT_A_TIME = 8;
+    private static final int IN_FLIGHT_MAX = 8;
 
-    private final ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME, task -> {
+    private final ExecutorService executor = Executors.newFixedThreadPool(IN_FLIGHT_MAX, task -> {
         Thread thread = new Thread(task, "import");
         thread.setDaemon(true);
         return thread;
     });
-    private final Deque<Future<T>> underWay = new ArrayDeque<>();
-    private final Consumer<T> results;
+    private final Deque<Future<T>> inFlight = new ArrayDeque<>();
+    private final Consumer<T> onResult;
 
-    CallPipeline(Consumer<T> results) {
-        this.results = results;
+    CallPipeline(Consumer<T> onResult) {
+        this.onResult = onResult;
     }
 
     /**
@@ -33,10 +33,10 @@ final class CallPipeline<T> implements AutoCloseable {
      * @throws StatusRuntimeException if an earlier call failed
      */
     void submit(Callable<T> call) {
-        while (underWay.size() >= AT_A_TIME) {
-            settleOne();
+        while (inFlight.size() >= IN_FLIGHT_MAX) {
+            awaitOldestCall();
         }
-        underWay.add(threads.submit(call));
+        inFlight.add(executor.submit(call));
     }
 
     /**
@@ -44,20 +44,20 @@ final class CallPipeline<T> implements AutoCloseable {
      *
      * @throws StatusRuntimeException if a call failed
      */
-    void finish() {
-        while (!underWay.isEmpty()) {
-            settleOne();
+    void awaitAll() {
+        while (!inFlight.isEmpty()) {
+            awaitOldestCall();
         }
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 
-    private void settleOne() {
+    private void awaitOldestCall() {
         try {
-            results.accept(underWay.remove().get());
+            onResult.accept(inFlight.remove().get());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StatusRuntimeException status) {
                 throw status;

@@ -27,12 +27,12 @@ record FileSource(Path file) implements ImportSource {
     }
 
     @Override
-    public void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker) {
+    public void read(Predicate<GroupingKey> selector, ImportWarnings warnings, Consumer<PushgatewayGroup> consumer) {
         try (PersistenceFile groups = PersistenceFile.open(file, GROUP_BYTES_MAX)) {
-            PersistenceFile.check(file, GROUP_BYTES_MAX);
+            PersistenceFile.validate(file, GROUP_BYTES_MAX);
             for (Optional<PushgatewayGroup> next = groups.next(); next.isPresent(); next = groups.next()) {
-                next.filter(group -> selector.test(group.key()) && losses.admits(group))
-                        .ifPresent(taker);
+                next.filter(group -> selector.test(group.key()) && warnings.checkImportable(group))
+                        .ifPresent(consumer);
             }
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, e.getMessage() + "\nIt is not a Quorumgate backup either.");

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
-import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
+import dev.quorumgate.admin.cli.importing.ImportWarnings.LossKind;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.Metric;
@@ -25,14 +25,14 @@ final class GroupReader {
 
     private final ScrapeIndex scrape;
     private final Predicate<GroupingKey> selector;
-    private final ImportWarnings losses;
-    private final boolean isScraped;
+    private final ImportWarnings warnings;
+    private final boolean hasScrape;
 
-    GroupReader(ScrapeIndex scrape, Predicate<GroupingKey> selector, boolean isScraped, ImportWarnings losses) {
+    GroupReader(ScrapeIndex scrape, Predicate<GroupingKey> selector, boolean hasScrape, ImportWarnings warnings) {
         this.scrape = scrape;
         this.selector = selector;
-        this.isScraped = isScraped;
-        this.losses = losses;
+        this.hasScrape = hasScrape;
+        this.warnings = warnings;
     }
 
     /**
@@ -40,12 +40,12 @@ final class GroupReader {
      * imported.
      */
     Optional<PushgatewayGroup> read(Object element) throws SourceException {
-        if (!(element instanceof Map<?, ?> source)) {
+        if (!(element instanceof Map<?, ?> json)) {
             throw new SourceException("its query API has a group that is not a JSON object");
         }
         try {
-            Map<?, ?> labels = JsonTrees.map(source, LABELS);
-            return isFamily(labels) ? withoutLabels(source) : read(GroupingKey.of(ApiMetric.labels(labels)), source);
+            Map<?, ?> labels = QueryApiJson.requireObject(json, LABELS);
+            return isFamily(labels) ? skipGroupWithHiddenKey(json) : read(GroupingKey.of(ApiMetric.parseLabels(labels)), json);
         } catch (IllegalArgumentException e) {
             throw new SourceException("its query API has an invalid group: " + e.getMessage());
         }
@@ -55,81 +55,81 @@ final class GroupReader {
      * Skips a group whose grouping key is hidden by a family named {@code labels}. Marks the group's series as seen, so
      * that they are not also reported as found only in the scrape.
      */
-    private Optional<PushgatewayGroup> withoutLabels(Map<?, ?> source) throws SourceException {
-        losses.add(Loss.HIDDEN_LABELS, "families " + source.keySet());
-        for (Map.Entry<?, ?> each : source.entrySet()) {
-            if (each.getValue() instanceof Map<?, ?> family && isFamily(family)) {
-                for (ApiMetric metric : metrics(family)) {
-                    scrape.see(String.valueOf(each.getKey()), metric.labels());
+    private Optional<PushgatewayGroup> skipGroupWithHiddenKey(Map<?, ?> json) throws SourceException {
+        warnings.add(LossKind.HIDDEN_LABELS, "families " + json.keySet());
+        for (Map.Entry<?, ?> entry : json.entrySet()) {
+            if (entry.getValue() instanceof Map<?, ?> family && isFamily(family)) {
+                for (ApiMetric metric : parseMetrics(family)) {
+                    scrape.markSeen(String.valueOf(entry.getKey()), metric.labels());
                 }
             }
         }
         return Optional.empty();
     }
 
-    private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> source) throws SourceException {
+    private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> json) throws SourceException {
         String group = Label.format(key.labels());
-        boolean isChosen = selector.test(key);
+        boolean isSelected = selector.test(key);
         List<MetricFamily> families = new ArrayList<>();
-        for (Map.Entry<?, ?> each : source.entrySet()) {
-            String name = String.valueOf(each.getKey());
-            if (each.getValue() instanceof Map<?, ?> family
+        for (Map.Entry<?, ?> entry : json.entrySet()) {
+            String name = String.valueOf(entry.getKey());
+            if (entry.getValue() instanceof Map<?, ?> family
                     && isFamily(family)
                     && !ReservedFamilies.isSetByGateway(name)) {
-                ImportWarnings counted = isChosen ? losses : new ImportWarnings();
-                family(name, family, group, counted).ifPresent(families::add);
+                ImportWarnings groupWarnings = isSelected ? warnings : new ImportWarnings();
+                parseFamily(name, family, group, groupWarnings).ifPresent(families::add);
             }
         }
-        if (!isChosen) {
+        if (!isSelected) {
             return Optional.empty();
         }
         return Optional.of(new PushgatewayGroup(
                         key,
                         families,
-                        nanos(source, TimeFamilies.PUSH_TIME.name()),
-                        nanos(source, TimeFamilies.FAILURE_TIME.name())))
-                .filter(losses::admits);
+                        readTimestampNanos(json, TimeFamilies.PUSH_TIME.name()),
+                        readTimestampNanos(json, TimeFamilies.FAILURE_TIME.name())))
+                .filter(warnings::checkImportable);
     }
 
-    private Optional<MetricFamily> family(String name, Map<?, ?> source, String group, ImportWarnings counted)
+    private Optional<MetricFamily> parseFamily(String name, Map<?, ?> json, String group, ImportWarnings groupWarnings)
             throws SourceException {
-        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(type(source));
-        if (source.get("help") instanceof String help) {
+        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(parseType(json));
+        if (json.get("help") instanceof String help) {
             family.setHelp(help);
         }
-        scrape.unit(name).ifPresent(family::setUnit);
-        String place = name + " of " + group;
-        List<ApiMetric> metrics = metrics(source);
+        scrape.findUnit(name).ifPresent(family::setUnit);
+        String location = name + " of " + group;
+        List<ApiMetric> metrics = parseMetrics(json);
         for (ApiMetric metric : metrics) {
-            if (!scrape.see(name, metric.labels()) && isScraped) {
-                counted.add(Loss.ONLY_TOLD, place);
+            if (!scrape.markSeen(name, metric.labels()) && hasScrape) {
+                groupWarnings.add(LossKind.ONLY_TOLD, location);
             }
-            Optional<Metric> whole = metric(name, metric, place, counted);
-            whole.ifPresentOrElse(family::addMetric, () -> counted.add(Loss.HISTOGRAMS, place));
+            Optional<Metric> merged = mergeWithScrape(name, metric, location, groupWarnings);
+            merged.ifPresentOrElse(family::addMetric, () -> groupWarnings.add(LossKind.HISTOGRAMS, location));
         }
         if (metrics.isEmpty()) {
-            counted.add(Loss.EMPTY_FAMILIES, place);
+            groupWarnings.add(LossKind.EMPTY_FAMILIES, location);
         }
         return family.getMetricCount() == 0 ? Optional.empty() : Optional.of(family.build());
     }
 
-    private Optional<Metric> metric(String family, ApiMetric source, String place, ImportWarnings counted)
+    private Optional<Metric> mergeWithScrape(String family, ApiMetric apiMetric, String location, ImportWarnings groupWarnings)
             throws SourceException {
-        Optional<Metric> scraped = scrape.fuller(family, source.labels());
-        if (scraped.isEmpty() || !source.isSameStateAs(scraped.get())) {
-            return source.metric();
+        Optional<Metric> scraped = scrape.findDetailedMetric(family, apiMetric.labels());
+        if (scraped.isEmpty() || !apiMetric.isSameStateAs(scraped.get())) {
+            return apiMetric.toProto();
         }
         if (scraped.get().hasTimestampMs()) {
-            counted.add(Loss.TIMESTAMPS, place);
+            groupWarnings.add(LossKind.TIMESTAMPS, location);
         }
         return Optional.of(scraped.get().toBuilder().clearTimestampMs().build());
     }
 
-    private static List<ApiMetric> metrics(Map<?, ?> family) throws SourceException {
+    private static List<ApiMetric> parseMetrics(Map<?, ?> family) throws SourceException {
         List<ApiMetric> metrics = new ArrayList<>();
-        MetricType type = type(family);
-        for (Object each : family.get("metrics") instanceof List<?> list ? list : List.of()) {
-            if (!(each instanceof Map<?, ?> metric)) {
+        MetricType type = parseType(family);
+        for (Object element : family.get("metrics") instanceof List<?> list ? list : List.of()) {
+            if (!(element instanceof Map<?, ?> metric)) {
                 throw new SourceException("its query API has a metric that is not a JSON object");
             }
             metrics.add(ApiMetric.of(type, metric));
@@ -137,8 +137,8 @@ final class GroupReader {
         return metrics;
     }
 
-    private static MetricType type(Map<?, ?> family) throws SourceException {
-        String type = JsonTrees.string(family, "type");
+    private static MetricType parseType(Map<?, ?> family) throws SourceException {
+        String type = QueryApiJson.requireString(family, "type");
         try {
             return MetricType.valueOf(type);
         } catch (IllegalArgumentException e) {
@@ -150,25 +150,25 @@ final class GroupReader {
      * Returns whether a JSON object is a metric family rather than a set of grouping labels, whose values are all
      * strings.
      */
-    private static boolean isFamily(Map<?, ?> source) {
-        return source.containsKey("time_stamp")
-                && source.containsKey("type")
-                && source.containsKey("metrics")
-                && (source.get("metrics") instanceof List || "null".equals(source.get("metrics")));
+    private static boolean isFamily(Map<?, ?> json) {
+        return json.containsKey("time_stamp")
+                && json.containsKey("type")
+                && json.containsKey("metrics")
+                && (json.get("metrics") instanceof List || "null".equals(json.get("metrics")));
     }
 
     /**
      * Reads a timestamp gauge such as {@code push_time_seconds}, and converts it to nanoseconds. Returns 0 if the gauge
      * is missing.
      */
-    private static long nanos(Map<?, ?> source, String family) throws SourceException {
-        if (source.get(family) instanceof Map<?, ?> gauge
+    private static long readTimestampNanos(Map<?, ?> json, String family) throws SourceException {
+        if (json.get(family) instanceof Map<?, ?> gauge
                 && gauge.get("metrics") instanceof List<?> metrics
                 && !metrics.isEmpty()
                 && metrics.get(0) instanceof Map<?, ?> metric) {
-            String seconds = JsonTrees.string(metric, "value");
+            String seconds = QueryApiJson.requireString(metric, "value");
             try {
-                return PushgatewayGroup.nanosOf(Double.parseDouble(seconds));
+                return PushgatewayGroup.secondsToNanos(Double.parseDouble(seconds));
             } catch (NumberFormatException e) {
                 throw new SourceException("its query API has a " + family + " that is not a timestamp: " + seconds);
             }

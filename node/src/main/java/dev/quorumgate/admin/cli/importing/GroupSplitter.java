@@ -13,7 +13,7 @@ import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
-import dev.quorumgate.storage.codec.SavedGroupCodec;
+import dev.quorumgate.storage.codec.GroupBackupStateCodec;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,32 +30,32 @@ import java.util.stream.Stream;
  * can outgrow the push size limit. Single-use.
  */
 final class GroupSplitter {
-    private static final int PART_BYTES = 256 << 10;
-    private static final int PART_SERIES = 2000;
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int CHUNK_SERIES = 2000;
 
     private final Group group;
     private final Context context;
-    private final List<GroupFamily> pushed;
+    private final List<GroupFamily> pushedFamilies;
     private final GroupingKey key;
 
     private final List<PushRequest> requests = new ArrayList<>();
-    private final List<MetricFamily> part = new ArrayList<>();
-    private int bytes;
-    private int series;
+    private final List<MetricFamily> chunk = new ArrayList<>();
+    private int chunkBytes;
+    private int chunkSeries;
 
     /**
      * The backup data that applies to a group but is stored outside the group's record. See {@link GroupBackupState}.
      */
-    record Context(long savedAtNanos, boolean isGone, Optional<JobRunCounters.Description> settingsOfJob) {}
+    record Context(long savedAtNanos, boolean isTombstone, Optional<JobRunCounters.JobWideSettings> jobSettings) {}
 
     private GroupSplitter(Group group, Context context) {
         this.group = group;
         this.context = context;
-        this.pushed = pushedFamilies(group);
-        this.key = fittingKey(group.key(), pushed);
+        this.pushedFamilies = selectPushedFamilies(group);
+        this.key = retainSharedLabels(group.key(), pushedFamilies);
     }
 
-    static List<PushRequest> of(Group group, Context context) {
+    static List<PushRequest> toRequests(Group group, Context context) {
         try {
             return new GroupSplitter(group, context).split();
         } catch (IOException e) {
@@ -63,9 +63,9 @@ final class GroupSplitter {
         }
     }
 
-    private static List<GroupFamily> pushedFamilies(Group group) {
-        return group.families().all().stream()
-                .filter(family -> !RunFamilies.has(family.name()))
+    private static List<GroupFamily> selectPushedFamilies(Group group) {
+        return group.families().toList().stream()
+                .filter(family -> !RunFamilies.isRunFamily(family.name()))
                 .toList();
     }
 
@@ -73,7 +73,7 @@ final class GroupSplitter {
      * Returns the grouping key reduced to the labels that all series share. Log format 7 stored totals that lack one of
      * their grouping labels, and a push with the full key would add that label to them.
      */
-    private static GroupingKey fittingKey(GroupingKey key, List<GroupFamily> families) {
+    private static GroupingKey retainSharedLabels(GroupingKey key, List<GroupFamily> families) {
         List<Label> shared = new ArrayList<>(key.labels());
         for (GroupFamily family : families) {
             for (MetricCursor metric = family.family().cursor(); metric.nextMetric(); ) {
@@ -84,30 +84,30 @@ final class GroupSplitter {
     }
 
     private List<PushRequest> split() throws IOException {
-        MetricFamily.Builder some = new MetricFamily.Builder();
-        for (GroupFamily family : pushed) {
+        MetricFamily.Builder builder = new MetricFamily.Builder();
+        for (GroupFamily family : pushedFamilies) {
             for (MetricCursor metric = family.family().cursor(); metric.nextMetric(); ) {
-                if (bytes >= PART_BYTES || series >= PART_SERIES) {
-                    if (some.byteCount() > 0) {
-                        part.add(some.build(family.metadata()));
+                if (chunkBytes >= CHUNK_BYTES || chunkSeries >= CHUNK_SERIES) {
+                    if (builder.byteCount() > 0) {
+                        chunk.add(builder.build(family.metadata()));
                     }
-                    endPart();
+                    flushChunk();
                 }
-                some.add(metric);
-                bytes += metric.metricEnd() - metric.metricStart();
-                series++;
+                builder.add(metric);
+                chunkBytes += metric.metricEnd() - metric.metricStart();
+                chunkSeries++;
             }
-            part.add(some.build(family.metadata()));
-            bytes +=
+            chunk.add(builder.build(family.metadata()));
+            chunkBytes +=
                     family.name().length() + family.metadata().help().orElse("").length();
         }
-        endPart();
+        flushChunk();
         return requests;
     }
 
-    private void endPart() throws IOException {
+    private void flushChunk() throws IOException {
         ByteString.Output body = ByteString.newOutput();
-        for (MetricFamily family : part) {
+        for (MetricFamily family : chunk) {
             var header = dev.quorumgate.proto.client.MetricFamily.newBuilder()
                     .setName(family.name())
                     .setType(dev.quorumgate.proto.client.MetricType.forNumber(
@@ -120,25 +120,25 @@ final class GroupSplitter {
             out.flush();
         }
         requests.add(PushRequest.newBuilder()
-                .addAllLabels(GroupUploader.labels(key))
+                .addAllLabels(GroupUploader.toProtoLabels(key))
                 .setContentType(PushgatewayGroup.CONTENT_TYPE)
                 .setBody(body.toByteString())
                 .setPushedAtNanos(group.pushTimeNanos())
                 .setFailedAtNanos(group.failure().timeNanos())
-                .setSavedGroup(SavedGroupCodec.encode(saved()).toByteString())
+                .setSavedGroup(GroupBackupStateCodec.encode(buildBackupState()).toByteString())
                 .build());
-        part.clear();
-        bytes = 0;
-        series = 0;
+        chunk.clear();
+        chunkBytes = 0;
+        chunkSeries = 0;
     }
 
     /**
      * Builds the group metadata that accompanies the current request. Omits unfinished runs, which would appear to hang
      * because their completion was lost with the group.
      */
-    private GroupBackupState saved() throws IOException {
+    private GroupBackupState buildBackupState() throws IOException {
         Map<String, Long> times = new TreeMap<>();
-        part.forEach(family -> times.put(
+        chunk.forEach(family -> times.put(
                 family.name(),
                 Objects.requireNonNull(group.families().get(family.name())).pushedAtNanos()));
         Map<String, Double> gauges = new TreeMap<>();
@@ -160,7 +160,7 @@ final class GroupSplitter {
                 times,
                 gauges,
                 Stream.of(
-                                group.runs().pings().ended(),
+                                group.runs().pings().finishedRuns(),
                                 group.runs().pushes(),
                                 group.runs().processes().runs())
                         .flatMap(List::stream)
@@ -177,22 +177,22 @@ final class GroupSplitter {
                 group.runs().pings().output(),
                 group.failure().reason(),
                 group.failure().source(),
-                group.sources().last(),
-                pushed.stream().mapToLong(GroupFamily::pushedAtNanos).min().orElse(0),
+                group.sources().lastHost(),
+                pushedFamilies.stream().mapToLong(GroupFamily::pushedAtNanos).min().orElse(0),
                 group.isExpired(),
                 group.hasExports(),
-                group.isRenamed() || (group.key().has("instance") && !key.has("instance")),
-                context.isGone(),
+                group.isRenamed() || (group.key().hasLabel("instance") && !key.hasLabel("instance")),
+                context.isTombstone(),
                 group.runs()
-                        .stated()
-                        .map(known -> new GroupBackupState.SavedSettings(
-                                known.settings(), known.source(), known.sinceNanos(), known.latestNanos())),
-                context.settingsOfJob()
-                        .map(known -> new GroupBackupState.SavedSettings(
-                                known.settings(), known.source(), known.sinceNanos(), known.sinceNanos())),
-                Optional.of(group.pace())
-                        .filter(pace -> pace.lastNanos() != 0)
-                        .map(pace -> new GroupBackupState.SavedPace(
-                                pace.firstNanos(), pace.lastNanos(), pace.pauseSeconds(), pace.earlierPauseSeconds())));
+                        .pingSettings()
+                        .map(stored -> new GroupBackupState.SavedSettings(
+                                stored.settings(), stored.source(), stored.sinceNanos(), stored.latestNanos())),
+                context.jobSettings()
+                        .map(stored -> new GroupBackupState.SavedSettings(
+                                stored.settings(), stored.source(), stored.sinceNanos(), stored.sinceNanos())),
+                Optional.of(group.runIntervals())
+                        .filter(intervals -> intervals.lastNanos() != 0)
+                        .map(intervals -> new GroupBackupState.SavedRunIntervals(
+                                intervals.firstNanos(), intervals.lastNanos(), intervals.gapSeconds(), intervals.earlierGapSeconds())));
     }
 }

@@ -17,22 +17,22 @@ public final class GroupUploader implements AutoCloseable {
     static final int STATUS_OK = 200;
 
     /** The gRPC status codes that affect only one group. Any other error would also fail the remaining groups. */
-    private static final Set<Status.Code> OF_ONE_GROUP =
+    private static final Set<Status.Code> PER_GROUP_ERRORS =
             Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
     /**
      * The gRPC error text for a message that exceeds the node's size limit. The status code is ambiguous, because it
      * also signals overload.
      */
-    private static final String TOO_LARGE = "exceeds maximum size";
+    private static final String TOO_LARGE_MESSAGE = "exceeds maximum size";
 
-    private static final int TRIES = 5;
-    private static final long PAUSE_MILLIS = 1000;
+    private static final int ATTEMPTS_MAX = 5;
+    private static final long RETRY_DELAY_MILLIS = 1000;
 
-    private final Function<PushRequest, PushReply> cluster;
-    private final PushRequest options;
-    private final List<Pushed> pushed = new ArrayList<>();
-    private final CallPipeline<Pushed> calls = new CallPipeline<>(pushed::add);
+    private final Function<PushRequest, PushReply> pushRpc;
+    private final PushRequest requestTemplate;
+    private final List<GroupResult> results = new ArrayList<>();
+    private final CallPipeline<GroupResult> calls = new CallPipeline<>(results::add);
 
     /** The effect of the import on a group. */
     public enum Result {
@@ -52,18 +52,18 @@ public final class GroupUploader implements AutoCloseable {
      * @param refusal why the cluster rejected the group, or empty if the group was accepted
      * @param totals the import's effect on totals that the cluster had already aggregated
      */
-    public record Pushed(
+    public record GroupResult(
             GroupingKey key, int families, int series, Result result, String refusal, PushReply.OwnTotals totals) {}
 
     /**
      * Creates an uploader.
      *
-     * @param cluster performs the push RPC; must be thread-safe
-     * @param options the fields that all push requests share
+     * @param pushRpc performs the push RPC; must be thread-safe
+     * @param requestTemplate the fields that all push requests share
      */
-    public GroupUploader(Function<PushRequest, PushReply> cluster, PushRequest options) {
-        this.cluster = cluster;
-        this.options = options;
+    public GroupUploader(Function<PushRequest, PushReply> pushRpc, PushRequest requestTemplate) {
+        this.pushRpc = pushRpc;
+        this.requestTemplate = requestTemplate;
     }
 
     /**
@@ -80,13 +80,13 @@ public final class GroupUploader implements AutoCloseable {
      *
      * @throws StatusRuntimeException if a push failed with an error that is not specific to its group
      */
-    public void finish() {
-        calls.finish();
+    public void awaitAll() {
+        calls.awaitAll();
     }
 
     /** Returns the import results collected so far, in submission order. */
-    public List<Pushed> pushed() {
-        return pushed;
+    public List<GroupResult> results() {
+        return results;
     }
 
     @Override
@@ -94,26 +94,26 @@ public final class GroupUploader implements AutoCloseable {
         calls.close();
     }
 
-    private Pushed send(PushgatewayGroup group) throws InterruptedException {
-        PushRequest.Builder request = options.toBuilder()
-                .addAllLabels(labels(group.key()))
+    private GroupResult send(PushgatewayGroup group) throws InterruptedException {
+        PushRequest.Builder request = requestTemplate.toBuilder()
+                .addAllLabels(toProtoLabels(group.key()))
                 .setContentType(PushgatewayGroup.CONTENT_TYPE)
-                .setBody(group.body())
+                .setBody(group.toPushBody())
                 // Replace the whole group, to drop any families left by an earlier import or another client.
                 .setReplaceGroup(true)
                 .setPushedAtNanos(group.pushedAtNanos())
                 .setFailedAtNanos(group.failedAtNanos());
-        PushReply reply = reply(cluster, request.build());
-        return new Pushed(
+        PushReply reply = pushWithRetry(pushRpc, request.build());
+        return new GroupResult(
                 group.key(),
                 group.families().size(),
-                group.series(),
-                resultOf(reply),
+                group.seriesCount(),
+                toResult(reply),
                 reply.getText(),
                 reply.getOwnTotals());
     }
 
-    static List<Label> labels(GroupingKey key) {
+    static List<Label> toProtoLabels(GroupingKey key) {
         return key.labels().stream()
                 .map(label -> Label.newBuilder()
                         .setName(label.name())
@@ -122,7 +122,7 @@ public final class GroupUploader implements AutoCloseable {
                 .toList();
     }
 
-    private static Result resultOf(PushReply reply) {
+    private static Result toResult(PushReply reply) {
         if (reply.getStatus() != STATUS_OK) {
             return Result.REFUSED;
         }
@@ -139,21 +139,21 @@ public final class GroupUploader implements AutoCloseable {
      * Sends a push request, and retries while the node reports {@code RESOURCE_EXHAUSTED}. An error that affects only
      * this group is returned as a rejection instead of being thrown.
      */
-    static PushReply reply(Function<PushRequest, PushReply> cluster, PushRequest request) throws InterruptedException {
+    static PushReply pushWithRetry(Function<PushRequest, PushReply> pushRpc, PushRequest request) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return cluster.apply(request);
+                return pushRpc.apply(request);
             } catch (StatusRuntimeException e) {
                 Status.Code code = e.getStatus().getCode();
                 String description = String.valueOf(e.getStatus().getDescription());
-                if (OF_ONE_GROUP.contains(code) || description.contains(TOO_LARGE)) {
+                if (PER_GROUP_ERRORS.contains(code) || description.contains(TOO_LARGE_MESSAGE)) {
                     return PushReply.newBuilder().setText(description).build();
                 }
-                if (code != Status.Code.RESOURCE_EXHAUSTED || attempt == TRIES) {
+                if (code != Status.Code.RESOURCE_EXHAUSTED || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
             }
-            Thread.sleep(PAUSE_MILLIS); // the node is overloaded or out of space
+            Thread.sleep(RETRY_DELAY_MILLIS); // the node is overloaded or out of space
         }
     }
 }

@@ -46,20 +46,20 @@ import picocli.CommandLine.Parameters;
             "An import from a backup also restores deleted groups, with their totals and runs. Rules are not imported."
         })
 public final class ImportCommand extends OnlineCommand {
-    private static final Duration BETWEEN_WORDS = Duration.ofSeconds(5);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     @Parameters(
             paramLabel = "URL|FILE|DIR",
             description = "A Pushgateway URL including its path prefix (http://HOST:9091/prefix),"
                     + " a Pushgateway's --persistence.file, a backup file, or a backup directory. From a directory,"
                     + " the command uses this cluster's newest backup that has a matching group.")
-    private String origin = "";
+    private String location = "";
 
     @Option(
             names = "--match",
             paramLabel = "MATCHERS",
             description = "Only groups that match, such as job=~\"etl-.*\",zone!=\"eu\". Can be repeated.")
-    private List<String> match = List.of();
+    private List<String> matchers = List.of();
 
     @Option(names = "--job", paramLabel = "NAME", description = "Only this job. Can be repeated.")
     private List<String> jobs = List.of();
@@ -101,7 +101,7 @@ public final class ImportCommand extends OnlineCommand {
                     "Time limit for the whole import. --timeout applies to each request. Default: ${DEFAULT-VALUE}.")
     private Duration totalTimeout = Duration.ZERO;
 
-    private long spokenNanos = System.nanoTime();
+    private long lastProgressNanos = System.nanoTime();
 
     @Override
     protected Duration maxWait() {
@@ -110,49 +110,49 @@ public final class ImportCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
-        Predicate<GroupingKey> selector = selector();
-        Optional<SourceAddress> address = address();
+        Predicate<GroupingKey> selector = buildSelector();
+        Optional<SourceAddress> address = parseSourceAddress();
         AdminServiceBlockingStub cluster = endpoints.stubWithoutDeadline();
         Function<PushRequest, PushReply> push =
                 request -> cluster.withDeadlineAfter(timeout().toNanos(), TimeUnit.NANOSECONDS)
                         .push(request.toBuilder().setDryRun(isDryRun).build());
-        if (address.isEmpty() && isBackup(Path.of(origin))) {
+        if (address.isEmpty() && isBackup(Path.of(location))) {
             return importBackup(endpoints, selector, push);
         }
-        if (address.isEmpty() && Files.isRegularFile(Path.of(origin)) && Files.size(Path.of(origin)) == 0) {
-            say("warning: '" + origin + "' is empty; if you expected a backup, it was not copied correctly");
+        if (address.isEmpty() && Files.isRegularFile(Path.of(location)) && Files.size(Path.of(location)) == 0) {
+            printMessage("warning: '" + location + "' is empty; if you expected a backup, it was not copied correctly");
         }
         ImportSource source =
-                address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(origin));
+                address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(location));
         if (addsToTotals) {
-            requireFormat(status(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
+            requireLogFormat(fetchStatus(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
         }
-        ImportWarnings losses = new ImportWarnings();
-        try (GroupUploader transfer = new GroupUploader(
+        ImportWarnings warnings = new ImportWarnings();
+        try (GroupUploader uploader = new GroupUploader(
                 push,
                 PushRequest.newBuilder()
                         .setUndoDeletion(undoesDeletions)
                         .setAddToTotals(addsToTotals)
                         .build())) {
             try {
-                source.read(selector, losses, group -> {
-                    transfer.push(group);
-                    sayProgress(transfer.pushed().size());
+                source.read(selector, warnings, group -> {
+                    uploader.push(group);
+                    printProgress(uploader.results().size());
                 });
-                transfer.finish();
+                uploader.awaitAll();
             } catch (CliException | StatusRuntimeException e) {
-                if (!transfer.pushed().isEmpty()) {
-                    say("stopped after " + CliMessages.groups(transfer.pushed().size()) + "; it is safe to retry");
+                if (!uploader.results().isEmpty()) {
+                    printMessage("stopped after " + CliMessages.formatGroupCount(uploader.results().size()) + "; it is safe to retry");
                 }
                 throw e;
             }
-            ImportReport report = new ImportReport(transfer.pushed(), isDryRun, format() == OutputFormat.TABLE);
-            show(report.of(source, losses));
-            report.warnings().forEach(this::say);
-            if (report.unlisted() > 0) {
-                say(report.unlisted() + " more groups are not listed; -o json lists all");
+            ImportReport report = new ImportReport(uploader.results(), isDryRun, format() == OutputFormat.TABLE);
+            printReport(report.build(source, warnings));
+            report.buildWarnings().forEach(this::printMessage);
+            if (report.unlistedGroupCount() > 0) {
+                printMessage(report.unlistedGroupCount() + " more groups are not listed; -o json lists all");
             }
-            return report.count(GroupUploader.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
+            return report.countGroups(GroupUploader.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
         }
     }
 
@@ -163,30 +163,30 @@ public final class ImportCommand extends OnlineCommand {
     private ExitCode importBackup(
             Endpoints endpoints, Predicate<GroupingKey> selector, Function<PushRequest, PushReply> push)
             throws IOException {
-        StatusReply status = status(endpoints);
-        requireFormat(status, LogFormat.FITTING_KEYS, "the import of a backup");
+        StatusReply status = fetchStatus(endpoints);
+        requireLogFormat(status, LogFormat.FITTING_KEYS, "the import of a backup");
         String rules = endpoints
                 .stub(timeout())
                 .getRules(GetRulesRequest.getDefaultInstance())
                 .getText();
-        BackupImport backup = BackupImport.open(Path.of(origin), status.getClusterId(), selector, this::say);
+        BackupImport backup = BackupImport.open(Path.of(location), status.getClusterId(), selector, this::printMessage);
         BackupImportReport report = new BackupImportReport(isDryRun, format() == OutputFormat.TABLE);
         try {
             backup.run(push, group -> {
                 report.add(group);
-                sayProgress(report.groups());
+                printProgress(report.groupCount());
             });
         } catch (IOException | StatusRuntimeException e) {
-            say("stopped after " + CliMessages.groups(report.groups()) + "; it is safe to retry with '" + backup.file()
+            printMessage("stopped after " + CliMessages.formatGroupCount(report.groupCount()) + "; it is safe to retry with '" + backup.file()
                     + "'");
             throw e;
         }
-        show(report.of(backup, rules));
-        report.messages().forEach(this::say);
+        printReport(report.build(backup, rules));
+        report.buildMessages().forEach(this::printMessage);
         return report.hasRefusals() ? ExitCode.FAILED : ExitCode.DONE;
     }
 
-    private StatusReply status(Endpoints endpoints) {
+    private StatusReply fetchStatus(Endpoints endpoints) {
         return endpoints.stub(timeout()).status(StatusRequest.getDefaultInstance());
     }
 
@@ -194,56 +194,56 @@ public final class ImportCommand extends OnlineCommand {
      * Fails unless every reachable member supports the given log format. An older node would ignore a request field
      * that it does not know, and overwrite the totals.
      */
-    private void requireFormat(StatusReply status, int format, String feature) {
+    private void requireLogFormat(StatusReply status, int format, String feature) {
         for (StatusReply.Row member : status.getMembersList()) {
             if (member.getSilentBecause().isEmpty() && member.getReport().getLogFormatMax() < format) {
-                throw usage(feature + " needs a newer version on "
+                throw usageError(feature + " needs a newer version on "
                         + member.getReport().getMember().getName() + "; upgrade it first");
             }
         }
     }
 
-    private Predicate<GroupingKey> selector() {
+    private Predicate<GroupingKey> buildSelector() {
         try {
-            GroupSelector selector = SelectorParser.selector(match);
+            GroupSelector selector = SelectorParser.parseGroupSelector(matchers);
             return key -> (jobs.isEmpty() || jobs.contains(key.job())) && selector.matches(key);
         } catch (InvalidParameterException e) {
-            throw usage("--match: " + e.getMessage());
+            throw usageError("--match: " + e.getMessage());
         }
     }
 
     /** Parses the Pushgateway URL and its connection options. Returns empty if the import source is a local path. */
-    private Optional<SourceAddress> address() throws IOException, GeneralSecurityException {
-        if (!origin.contains("://") && !Files.notExists(Path.of(origin))) {
+    private Optional<SourceAddress> parseSourceAddress() throws IOException, GeneralSecurityException {
+        if (!location.contains("://") && !Files.notExists(Path.of(location))) {
             if (user != null || passwordFile != null || caFile != null) {
-                throw usage(
-                        "--user, --password-file and --source-ca-file are for a URL, and '" + origin + "' is a file");
+                throw usageError(
+                        "--user, --password-file and --source-ca-file are for a URL, and '" + location + "' is a file");
             }
             return Optional.empty();
         }
         SourceAddress address;
         try {
-            address = SourceAddress.of(origin);
+            address = SourceAddress.of(location);
         } catch (IllegalArgumentException e) {
-            throw usage("'" + origin + "': " + (origin.contains("://") ? "" : "there is no such file; otherwise ")
+            throw usageError("'" + location + "': " + (location.contains("://") ? "" : "there is no such file; otherwise ")
                     + e.getMessage());
         }
         if ((user == null) != (passwordFile == null)) {
-            throw usage("--user and --password-file must be used together");
+            throw usageError("--user and --password-file must be used together");
         }
         if (user != null && passwordFile != null) {
-            if (origin.startsWith("http:")) {
-                say("the password is sent unencrypted to " + address + "; use https if possible");
+            if (location.startsWith("http:")) {
+                printMessage("the password is sent unencrypted to " + address + "; use https if possible");
             }
-            address = address.as(user, read("--password-file", passwordFile).replaceFirst("\\R$", ""));
+            address = address.withBasicAuth(user, readTextFile("--password-file", passwordFile).replaceFirst("\\R$", ""));
         }
-        return Optional.of(caFile == null ? address : address.trusting(caCerts("--source-ca-file", caFile)));
+        return Optional.of(caFile == null ? address : address.withSslContext(loadTrustContext("--source-ca-file", caFile)));
     }
 
-    private void sayProgress(long groups) {
-        if (System.nanoTime() - spokenNanos > BETWEEN_WORDS.toNanos()) {
-            spokenNanos = System.nanoTime();
-            say(CliMessages.groups(groups) + " so far");
+    private void printProgress(long groups) {
+        if (System.nanoTime() - lastProgressNanos > PROGRESS_INTERVAL.toNanos()) {
+            lastProgressNanos = System.nanoTime();
+            printMessage(CliMessages.formatGroupCount(groups) + " so far");
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.base.CliMessages;
-import dev.quorumgate.admin.cli.importing.GroupUploader.Pushed;
+import dev.quorumgate.admin.cli.importing.GroupUploader.GroupResult;
 import dev.quorumgate.admin.cli.importing.GroupUploader.Result;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.CellStyle;
@@ -23,69 +23,69 @@ final class ImportReport {
      */
     private static final int ROWS_MAX = 20;
 
-    private final List<Pushed> groups;
+    private final List<GroupResult> groups;
     private final boolean isDryRun;
-    private final List<Pushed> listed = new ArrayList<>();
+    private final List<GroupResult> listedGroups = new ArrayList<>();
 
     /**
      * Creates a report.
      *
-     * @param isForPeople true to limit the rows per result and omit unchanged groups
+     * @param isTableOutput true to limit the rows per result and omit unchanged groups
      */
-    ImportReport(List<Pushed> groups, boolean isDryRun, boolean isForPeople) {
+    ImportReport(List<GroupResult> groups, boolean isDryRun, boolean isTableOutput) {
         this.groups = groups;
         this.isDryRun = isDryRun;
         for (Result result : Result.values()) {
             long tableRows = result == Result.UNCHANGED ? 0 : ROWS_MAX;
-            long rows = !isForPeople || result == Result.REFUSED ? Long.MAX_VALUE : tableRows;
-            with(result).sorted(Comparator.comparing(Pushed::key)).limit(rows).forEach(listed::add);
+            long rows = !isTableOutput || result == Result.REFUSED ? Long.MAX_VALUE : tableRows;
+            filterByResult(result).sorted(Comparator.comparing(GroupResult::key)).limit(rows).forEach(listedGroups::add);
         }
-        listed.sort(Comparator.comparing(Pushed::key));
+        listedGroups.sort(Comparator.comparing(GroupResult::key));
     }
 
-    long count(Result result) {
-        return with(result).count();
+    long countGroups(Result result) {
+        return filterByResult(result).count();
     }
 
     /** Returns the number of groups omitted from the table because of the row limit. */
-    long unlisted() {
-        return Math.max(0, groups.size() - count(Result.UNCHANGED) - listed.size());
+    long unlistedGroupCount() {
+        return Math.max(0, groups.size() - countGroups(Result.UNCHANGED) - listedGroups.size());
     }
 
-    Report of(ImportSource source, ImportWarnings losses) {
+    Report build(ImportSource source, ImportWarnings warnings) {
         Report report = new Report()
-                .fact("source", Cell.of(source.name()))
-                .fact("source_version", Cell.of(source.version()))
-                .fact("dry_run", Cell.of(isDryRun))
-                .fact("stored", stored(), total(Result.STORED))
-                .fact(
+                .addField("source", Cell.of(source.name()))
+                .addField("source_version", Cell.of(source.version()))
+                .addField("dry_run", Cell.of(isDryRun))
+                .addField("stored", formatStoredLabel(), formatGroupCount(Result.STORED))
+                .addField(
                         "series",
-                        Cell.of(with(Result.STORED).mapToLong(Pushed::series).sum()))
-                .fact("unchanged", total(Result.UNCHANGED))
-                .fact("newer_here", "pushed here since", total(Result.PUSHED_SINCE))
-                .fact("deleted_here", "deleted here since", total(Result.DELETED_SINCE))
-                .fact("refused", total(Result.REFUSED));
-        Report.Section section = report.section("groups")
-                .column("group")
-                .number("families")
-                .number("series")
-                .column("result");
-        for (Pushed each : listed) {
-            section.row(
-                    CliMessages.group(GroupUploader.labels(each.key())),
-                    Cell.of(each.families()),
-                    Cell.of(each.series()),
-                    result(each));
+                        Cell.of(filterByResult(Result.STORED).mapToLong(GroupResult::series).sum()))
+                .addField("unchanged", formatGroupCount(Result.UNCHANGED))
+                .addField("newer_here", "pushed here since", formatGroupCount(Result.PUSHED_SINCE))
+                .addField("deleted_here", "deleted here since", formatGroupCount(Result.DELETED_SINCE))
+                .addField("refused", formatGroupCount(Result.REFUSED));
+        Report.Section section = report.addSection("groups")
+                .addColumn("group")
+                .addNumberColumn("families")
+                .addNumberColumn("series")
+                .addColumn("result");
+        for (GroupResult group : listedGroups) {
+            section.addRow(
+                    CliMessages.labelsCell(GroupUploader.toProtoLabels(group.key())),
+                    Cell.of(group.families()),
+                    Cell.of(group.series()),
+                    formatResult(group));
         }
-        losses.appendTo(report);
+        warnings.appendTo(report);
         return report;
     }
 
     /** Returns a warning for each way in which the import leaves aggregated totals incomplete. */
-    List<String> warnings() {
+    List<String> buildWarnings() {
         List<String> warnings = new ArrayList<>();
-        long kept = count(PushReply.OwnTotals.KEPT);
-        long replaced = count(PushReply.OwnTotals.REPLACED);
+        long kept = countGroups(PushReply.OwnTotals.KEPT);
+        long replaced = countGroups(PushReply.OwnTotals.REPLACED);
         if (kept > 0) {
             warnings.add("warning: the totals of " + kept
                     + " groups lack the imported counts, because they have newer pushes in this cluster;"
@@ -96,50 +96,50 @@ final class ImportReport {
                     + " replaced, including the counts that were pushed to this cluster"
                     + (isDryRun ? "; --add-to-totals keeps those counts" : ""));
         }
-        long apart = count(PushReply.OwnTotals.APART);
-        if (apart > 0) {
-            warnings.add("warning: " + apart
+        long unmerged = countGroups(PushReply.OwnTotals.APART);
+        if (unmerged > 0) {
+            warnings.add("warning: " + unmerged
                     + " groups have labels that drop_labels removes, so pushes do not add to their series"
                     + (isDryRun ? "; --add-to-totals removes the labels" : ""));
         }
         return warnings;
     }
 
-    private long count(PushReply.OwnTotals effect) {
+    private long countGroups(PushReply.OwnTotals effect) {
         return groups.stream().filter(group -> group.totals() == effect).count();
     }
 
-    private Cell result(Pushed group) {
+    private Cell formatResult(GroupResult group) {
         return switch (group.totals()) {
             case KEPT -> Cell.of("has totals of its own, not changed; --add-to-totals adds to them");
-            case REPLACED -> Cell.of(stored() + ", in place of totals that were pushed here");
+            case REPLACED -> Cell.of(formatStoredLabel() + ", in place of totals that were pushed here");
             case ADDED_TO -> Cell.of(isDryRun ? "would be added to the totals" : "added to the totals");
             case IMPORTED_BEFORE -> Cell.of("the totals have an earlier import, not changed");
-            case APART -> Cell.of(stored() + ", with labels that pushes lose");
-            default -> usualResult(group);
+            case APART -> Cell.of(formatStoredLabel() + ", with labels that pushes lose");
+            default -> formatDefaultResult(group);
         };
     }
 
-    private Cell usualResult(Pushed group) {
+    private Cell formatDefaultResult(GroupResult group) {
         return switch (group.result()) {
-            case STORED -> Cell.of(stored());
+            case STORED -> Cell.of(formatStoredLabel());
             case UNCHANGED -> Cell.of("unchanged");
             case PUSHED_SINCE -> Cell.of("pushed here since, not changed");
             case DELETED_SINCE -> Cell.of("deleted here since; --undo-deletions copies it");
-            case REFUSED -> Cell.of("refused: " + group.refusal()).in(CellStyle.BAD);
+            case REFUSED -> Cell.of("refused: " + group.refusal()).withStyle(CellStyle.BAD);
         };
     }
 
-    private String stored() {
+    private String formatStoredLabel() {
         return isDryRun ? "would be stored" : "stored";
     }
 
-    private Cell total(Result result) {
-        long count = count(result);
-        return Cell.of(count, CliMessages.groups(count));
+    private Cell formatGroupCount(Result result) {
+        long count = countGroups(result);
+        return Cell.of(count, CliMessages.formatGroupCount(count));
     }
 
-    private Stream<Pushed> with(Result result) {
+    private Stream<GroupResult> filterByResult(Result result) {
         return groups.stream().filter(group -> group.result() == result);
     }
 }

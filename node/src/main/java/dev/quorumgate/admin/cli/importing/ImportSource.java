@@ -16,8 +16,8 @@ interface ImportSource {
     /**
      * Passes each group that matches the selector to the consumer.
      *
-     * @param losses collects warnings about data that cannot be imported
+     * @param warnings collects warnings about data that cannot be imported
      */
-    void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
+    void read(Predicate<GroupingKey> selector, ImportWarnings warnings, Consumer<PushgatewayGroup> consumer)
             throws InterruptedException;
 }

@@ -12,10 +12,10 @@ import java.util.Map;
  * thread-safe.
  */
 public final class ImportWarnings {
-    private final Map<Loss, Met> met = new EnumMap<>(Loss.class);
+    private final Map<LossKind, Occurrences> occurrences = new EnumMap<>(LossKind.class);
 
     /** The kinds of data that an import can lose. */
-    public enum Loss {
+    public enum LossKind {
         NEVER_PUSHED("groups without any successful push", "they contain only the time of the failure"),
         HIDDEN_LABELS(
                 "groups with a family named 'labels'",
@@ -32,46 +32,46 @@ public final class ImportWarnings {
                 "series found only in the query API",
                 "they were imported; the scrape omits them, or they were pushed during the import");
 
-        private final String what;
-        private final String why;
+        private final String description;
+        private final String reason;
 
-        Loss(String what, String why) {
-            this.what = what;
-            this.why = why;
+        LossKind(String description, String reason) {
+            this.description = description;
+            this.reason = reason;
         }
     }
 
-    private record Met(long count, String first) {}
+    private record Occurrences(long count, String example) {}
 
     /** Returns whether the group has had a successful push and should be imported. Records a warning otherwise. */
-    boolean admits(PushgatewayGroup group) {
+    boolean checkImportable(PushgatewayGroup group) {
         if (!group.wasPushed()) {
-            add(Loss.NEVER_PUSHED, Label.format(group.key().labels()));
+            add(LossKind.NEVER_PUSHED, Label.format(group.key().labels()));
         }
         return group.wasPushed();
     }
 
-    void add(Loss loss, String where) {
-        add(loss, 1, where);
+    void add(LossKind loss, String location) {
+        add(loss, 1, location);
     }
 
-    void add(Loss loss, long count, String where) {
-        met.merge(loss, new Met(count, where), (old, more) -> new Met(old.count + more.count, old.first));
+    void add(LossKind loss, long count, String location) {
+        occurrences.merge(loss, new Occurrences(count, location), (old, added) -> new Occurrences(old.count + added.count, old.example));
     }
 
-    long count(Loss loss) {
-        Met found = met.get(loss);
-        return found == null ? 0 : found.count;
+    long count(LossKind loss) {
+        Occurrences entry = occurrences.get(loss);
+        return entry == null ? 0 : entry.count;
     }
 
     /** Appends a table of the warnings to the report. */
     public void appendTo(Report report) {
-        Report.Section section = report.section("left_behind")
-                .column("what", "LEFT BEHIND")
-                .number("count")
-                .column("why")
-                .column("first", "FIRST MET");
-        met.forEach((loss, found) ->
-                section.row(Cell.of(loss.what), Cell.of(found.count), Cell.of(loss.why), Cell.of(found.first)));
+        Report.Section section = report.addSection("left_behind")
+                .addColumn("what", "LEFT BEHIND")
+                .addNumberColumn("count")
+                .addColumn("why")
+                .addColumn("first", "FIRST MET");
+        occurrences.forEach((loss, entry) ->
+                section.addRow(Cell.of(loss.description), Cell.of(entry.count), Cell.of(loss.reason), Cell.of(entry.example)));
     }
 }

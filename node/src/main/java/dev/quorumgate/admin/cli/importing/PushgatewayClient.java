@@ -23,25 +23,25 @@ final class PushgatewayClient {
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
-    private static final int SHOWN_MAX = 300;
+    private static final int EXCERPT_BYTES_MAX = 300;
 
     private final SourceAddress address;
-    private final Duration maxWait;
+    private final Duration timeout;
     private final HttpClient client;
 
     /**
      * Creates a client.
      *
-     * @param maxWait the timeout for connecting, for the response headers, and for each read of the body
+     * @param timeout the timeout for connecting, for the response headers, and for each read of the body
      */
-    PushgatewayClient(SourceAddress address, Duration maxWait) {
+    PushgatewayClient(SourceAddress address, Duration timeout) {
         this.address = address;
-        this.maxWait = maxWait;
+        this.timeout = timeout;
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 // a redirect would send the password to another server
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(maxWait);
+                .connectTimeout(timeout);
         address.tls().ifPresent(builder::sslContext);
         client = builder.build();
     }
@@ -52,12 +52,12 @@ final class PushgatewayClient {
      * @throws CliException if the request fails or the status is not 200
      */
     InputStream get(String path) throws InterruptedException {
-        HttpResponse<InputStream> response = ask(path, "*/*");
+        HttpResponse<InputStream> response = send(path, "*/*");
         int status = response.statusCode();
         if (status == OK) {
-            return new ReadTimeoutInputStream(response.body(), maxWait);
+            return new ReadTimeoutInputStream(response.body(), timeout);
         }
-        String message = address + path + " returns " + status + excerpt(response) + proxyAdvice(response.uri());
+        String message = address + path + " returns " + status + readErrorExcerpt(response) + formatProxyHint(response.uri());
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
             throw new CliException(ExitCode.AUTHENTICATION, message + "\nare --user and --password-file correct?");
         }
@@ -65,33 +65,33 @@ final class PushgatewayClient {
     }
 
     /** Sends a GET request and returns the response, whatever its status. */
-    HttpResponse<InputStream> ask(String path, String accept) throws InterruptedException {
-        HttpRequest.Builder request = request(path).timeout(maxWait).header("Accept", accept);
+    HttpResponse<InputStream> send(String path, String accept) throws InterruptedException {
+        HttpRequest.Builder request = newRequest(path).timeout(timeout).header("Accept", accept);
         address.authorization().ifPresent(value -> request.header("Authorization", value));
-        String proxy = proxyAdvice(request.build().uri());
+        String proxyHint = formatProxyHint(request.build().uri());
         try {
             return client.send(request.build(), BodyHandlers.ofInputStream());
         } catch (HttpTimeoutException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    address + path + ": no response within " + maxWait.toMillis() + " ms; --timeout allows more time"
-                            + proxy);
+                    address + path + ": no response within " + timeout.toMillis() + " ms; --timeout allows more time"
+                            + proxyHint);
         } catch (SSLException e) {
             throw new CliException(
                     ExitCode.AUTHENTICATION,
                     address + path + ": " + e.getMessage()
-                            + "\nuse --source-ca-file to specify the CA that signed the certificate" + proxy);
+                            + "\nuse --source-ca-file to specify the CA that signed the certificate" + proxyHint);
         } catch (ConnectException e) {
             throw new CliException(
-                    ExitCode.UNREACHABLE, address + path + ": cannot connect; check the host and port" + proxy);
+                    ExitCode.UNREACHABLE, address + path + ": cannot connect; check the host and port" + proxyHint);
         } catch (IOException e) {
-            throw new CliException(ExitCode.UNREACHABLE, address + path + ": " + e + proxy);
+            throw new CliException(ExitCode.UNREACHABLE, address + path + ": " + e + proxyHint);
         }
     }
 
-    private HttpRequest.Builder request(String path) {
+    private HttpRequest.Builder newRequest(String path) {
         try {
-            return HttpRequests.to(URI.create(address.base() + path));
+            return HttpRequests.newBuilder(URI.create(address.baseUrl() + path));
         } catch (UnknownHostException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
@@ -99,18 +99,18 @@ final class PushgatewayClient {
         }
     }
 
-    private static String proxyAdvice(URI url) {
+    private static String formatProxyHint(URI url) {
         return JvmProxy.adviceForHttp(url).map(advice -> "\n" + advice).orElse("");
     }
 
     /** Returns the response's redirect location and the start of its body, for use in an error message. */
-    static String excerpt(HttpResponse<InputStream> response) {
+    static String readErrorExcerpt(HttpResponse<InputStream> response) {
         String location = response.headers()
                 .firstValue("Location")
-                .map(to -> ", see " + to)
+                .map(target -> ", see " + target)
                 .orElse("");
         try (InputStream body = response.body()) {
-            String text = new String(body.readNBytes(SHOWN_MAX), StandardCharsets.UTF_8)
+            String text = new String(body.readNBytes(EXCERPT_BYTES_MAX), StandardCharsets.UTF_8)
                     .strip()
                     .replace('\n', ' ');
             return location + (text.isEmpty() ? "" : ": " + text);

@@ -37,7 +37,7 @@ final class ScrapeIndex {
      */
     private final Map<Long, String> unseen = new HashMap<>();
 
-    private final Map<Series, Metric> fuller = new HashMap<>();
+    private final Map<Series, Metric> detailedMetrics = new HashMap<>();
     private final Map<String, String> units = new HashMap<>();
 
     private ScrapeIndex() {}
@@ -60,21 +60,21 @@ final class ScrapeIndex {
     }
 
     /** Marks a series as seen in the query API, and returns whether the scrape also contains the series. */
-    boolean see(String family, List<Label> labels) {
-        return unseen.remove(hash(family, labels)) != null;
+    boolean markSeen(String family, List<Label> labels) {
+        return unseen.remove(hashSeries(family, labels)) != null;
     }
 
     /** Returns the scraped series if it has details that the query API omits. */
-    Optional<Metric> fuller(String family, List<Label> labels) {
-        return Optional.ofNullable(fuller.get(new Series(family, labels)));
+    Optional<Metric> findDetailedMetric(String family, List<Label> labels) {
+        return Optional.ofNullable(detailedMetrics.get(new Series(family, labels)));
     }
 
-    Optional<String> unit(String family) {
+    Optional<String> findUnit(String family) {
         return Optional.ofNullable(units.get(family));
     }
 
     /** Counts, per family, the scraped series that were not seen in the query API. */
-    Map<String, Long> unseen() {
+    Map<String, Long> countUnseenSeries() {
         Map<String, Long> counts = new TreeMap<>();
         unseen.values().forEach(family -> counts.merge(family, 1L, Long::sum));
         return counts;
@@ -85,19 +85,19 @@ final class ScrapeIndex {
             units.put(family.getName(), family.getUnit());
         }
         for (Metric metric : family.getMetricList()) {
-            List<Label> labels = labels(metric);
+            List<Label> labels = toSortedLabels(metric);
             // The Pushgateway's own series have no job label.
             if (labels.stream().noneMatch(label -> label.name().equals(GroupingKey.JOB))) {
                 continue;
             }
-            unseen.put(hash(family.getName(), labels), family.getName());
-            if (isFuller(family.getType(), metric)) {
-                fuller.put(new Series(family.getName(), labels), metric);
+            unseen.put(hashSeries(family.getName(), labels), family.getName());
+            if (hasScrapeOnlyData(family.getType(), metric)) {
+                detailedMetrics.put(new Series(family.getName(), labels), metric);
             }
         }
     }
 
-    private static List<Label> labels(Metric metric) {
+    private static List<Label> toSortedLabels(Metric metric) {
         List<Label> labels = new ArrayList<>(metric.getLabelCount());
         for (LabelPair pair : metric.getLabelList()) {
             labels.add(new Label(pair.getName(), pair.getValue()));
@@ -106,16 +106,16 @@ final class ScrapeIndex {
         return labels;
     }
 
-    private static boolean isFuller(MetricType type, Metric metric) {
+    private static boolean hasScrapeOnlyData(MetricType type, Metric metric) {
         return type == MetricType.GAUGE_HISTOGRAM
                 || metric.hasTimestampMs()
                 || metric.getCounter().hasExemplar()
                 || metric.getCounter().hasCreatedTimestamp()
                 || metric.getSummary().hasCreatedTimestamp()
-                || isFuller(metric.getHistogram());
+                || hasScrapeOnlyData(metric.getHistogram());
     }
 
-    private static boolean isFuller(Histogram histogram) {
+    private static boolean hasScrapeOnlyData(Histogram histogram) {
         return histogram.hasCreatedTimestamp()
                 || histogram.hasSchema()
                 || histogram.hasZeroThreshold()
@@ -125,7 +125,7 @@ final class ScrapeIndex {
                 || histogram.getBucketList().stream().anyMatch(Bucket::hasExemplar);
     }
 
-    private static long hash(String family, List<Label> labels) {
+    private static long hashSeries(String family, List<Label> labels) {
         long hash = Hash64.of(family);
         for (Label label : labels) {
             hash = Hash64.mix(Hash64.mix(hash, Hash64.of(label.name())), Hash64.of(label.value()));

@@ -11,12 +11,12 @@ import javax.net.ssl.SSLContext;
 /**
  * The URL, credentials and TLS settings of a Pushgateway to import from.
  *
- * @param base the base URL, without a trailing slash
+ * @param baseUrl the base URL, without a trailing slash
  * @param authorization the value of the {@code Authorization} header, if any
  * @param tls a TLS context with custom CAs, or empty to use the system trust store
  */
-public record SourceAddress(String base, Optional<String> authorization, Optional<SSLContext> tls) {
-    private static final String EXPECTED = "expected http://HOST:PORT or https://HOST:PORT, optionally with a path";
+public record SourceAddress(String baseUrl, Optional<String> authorization, Optional<SSLContext> tls) {
+    private static final String INVALID_URL_MESSAGE = "expected http://HOST:PORT or https://HOST:PORT, optionally with a path";
 
     /**
      * Parses a Pushgateway URL entered by the user.
@@ -29,11 +29,11 @@ public record SourceAddress(String base, Optional<String> authorization, Optiona
         try {
             uri = new URI(url);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(EXPECTED, e);
+            throw new IllegalArgumentException(INVALID_URL_MESSAGE, e);
         }
         boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-        if (!isHttp || (uri.getHost() == null && !HttpRequests.hasUnderscore(uri))) {
-            throw new IllegalArgumentException(EXPECTED);
+        if (!isHttp || (uri.getHost() == null && !HttpRequests.hasUnderscoreInHost(uri))) {
+            throw new IllegalArgumentException(INVALID_URL_MESSAGE);
         }
         if (uri.getRawUserInfo() != null) {
             throw new IllegalArgumentException(
@@ -42,23 +42,23 @@ public record SourceAddress(String base, Optional<String> authorization, Optiona
         if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
             throw new IllegalArgumentException("it must not have a query or a fragment");
         }
-        String base = uri.getScheme() + "://" + uri.getRawAuthority() + uri.getRawPath();
-        return new SourceAddress(base.replaceAll("/+$", ""), Optional.empty(), Optional.empty());
+        String baseUrl = uri.getScheme() + "://" + uri.getRawAuthority() + uri.getRawPath();
+        return new SourceAddress(baseUrl.replaceAll("/+$", ""), Optional.empty(), Optional.empty());
     }
 
     /** Returns a copy of this address that uses basic auth (RFC 7617). */
-    public SourceAddress as(String user, String password) {
+    public SourceAddress withBasicAuth(String user, String password) {
         byte[] credentials = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
         return new SourceAddress(
-                base, Optional.of("Basic " + Base64.getEncoder().encodeToString(credentials)), tls);
+                baseUrl, Optional.of("Basic " + Base64.getEncoder().encodeToString(credentials)), tls);
     }
 
-    public SourceAddress trusting(SSLContext context) {
-        return new SourceAddress(base, authorization, Optional.of(context));
+    public SourceAddress withSslContext(SSLContext context) {
+        return new SourceAddress(baseUrl, authorization, Optional.of(context));
     }
 
     @Override
     public String toString() {
-        return base; // keeps the password out of messages
+        return baseUrl; // keeps the password out of messages
     }
 }

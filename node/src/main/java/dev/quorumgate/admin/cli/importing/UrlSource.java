@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.importing.ImportWarnings.Loss;
+import dev.quorumgate.admin.cli.importing.ImportWarnings.LossKind;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.BufferedInputStream;
@@ -32,14 +32,14 @@ public final class UrlSource implements ImportSource {
     private static final int OK = 200;
 
     private final SourceAddress address;
-    private final PushgatewayClient requests;
+    private final PushgatewayClient client;
     private final Duration timeout;
     private String version = "";
     private String telemetryPath = "/metrics";
 
     private UrlSource(SourceAddress address, Duration timeout) {
         this.address = address;
-        this.requests = new PushgatewayClient(address, timeout);
+        this.client = new PushgatewayClient(address, timeout);
         this.timeout = timeout;
     }
 
@@ -51,7 +51,7 @@ public final class UrlSource implements ImportSource {
      */
     public static UrlSource open(SourceAddress address, Duration timeout) throws InterruptedException {
         UrlSource source = new UrlSource(address, timeout);
-        source.readData("/api/v1/status", source::takeStatus);
+        source.fetchApiData("/api/v1/status", source::parseStatus);
         return source;
     }
 
@@ -66,46 +66,46 @@ public final class UrlSource implements ImportSource {
     }
 
     @Override
-    public void read(Predicate<GroupingKey> selector, ImportWarnings losses, Consumer<PushgatewayGroup> taker)
+    public void read(Predicate<GroupingKey> selector, ImportWarnings warnings, Consumer<PushgatewayGroup> consumer)
             throws InterruptedException {
-        ScrapeIndex scrape = scrape(losses);
-        boolean isScraped = losses.count(Loss.SCRAPE) == 0;
-        GroupReader reader = new GroupReader(scrape, selector, isScraped, losses);
-        readData("/api/v1/metrics", element -> reader.read(element).ifPresent(taker));
-        scrape.unseen().forEach((family, count) -> losses.add(Loss.ONLY_SCRAPED, count, family));
+        ScrapeIndex scrape = fetchScrape(warnings);
+        boolean hasScrape = warnings.count(LossKind.SCRAPE) == 0;
+        GroupReader reader = new GroupReader(scrape, selector, hasScrape, warnings);
+        fetchApiData("/api/v1/metrics", element -> reader.read(element).ifPresent(consumer));
+        scrape.countUnseenSeries().forEach((family, count) -> warnings.add(LossKind.ONLY_SCRAPED, count, family));
     }
 
-    private ScrapeIndex scrape(ImportWarnings losses) throws InterruptedException {
-        HttpResponse<InputStream> response = requests.ask(telemetryPath, SCRAPE_FORMAT);
+    private ScrapeIndex fetchScrape(ImportWarnings warnings) throws InterruptedException {
+        HttpResponse<InputStream> response = client.send(telemetryPath, SCRAPE_FORMAT);
         String type = response.headers().firstValue("Content-Type").orElse("");
         if (response.statusCode() != OK || !type.startsWith(PROTOBUF)) {
-            losses.add(
-                    Loss.SCRAPE,
+            warnings.add(
+                    LossKind.SCRAPE,
                     telemetryPath + " returns " + response.statusCode() + ", " + type
-                            + PushgatewayClient.excerpt(response));
+                            + PushgatewayClient.readErrorExcerpt(response));
             return ScrapeIndex.empty();
         }
         try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(response.body(), timeout))) {
             return ScrapeIndex.read(body);
         } catch (IOException e) {
-            losses.add(Loss.SCRAPE, telemetryPath + ": " + e.getMessage());
+            warnings.add(LossKind.SCRAPE, telemetryPath + ": " + e.getMessage());
             return ScrapeIndex.empty();
         }
     }
 
-    private void takeStatus(Object data) throws SourceException {
+    private void parseStatus(Object data) throws SourceException {
         if (data instanceof Map<?, ?> status) {
-            version = JsonTrees.string(JsonTrees.map(status, "build_information"), "version");
+            version = QueryApiJson.requireString(QueryApiJson.requireObject(status, "build_information"), "version");
             // Use the configured telemetry path if the API reports it.
-            Optional.ofNullable(JsonTrees.map(status, "flags").get("web.telemetry-path"))
+            Optional.ofNullable(QueryApiJson.requireObject(status, "flags").get("web.telemetry-path"))
                     .filter(path -> path instanceof String text && text.matches("[\\w./%~-]+"))
                     .ifPresent(path -> telemetryPath = path.toString().replaceFirst("^/*", "/"));
         }
     }
 
-    private void readData(String path, JsonTrees.Taker taker) throws InterruptedException {
-        try (InputStream body = requests.get(path)) {
-            JsonTrees.readData(body, taker);
+    private void fetchApiData(String path, QueryApiJson.ElementConsumer consumer) throws InterruptedException {
+        try (InputStream body = client.get(path)) {
+            QueryApiJson.readData(body, consumer);
         } catch (SourceException e) {
             throw new CliException(ExitCode.FAILED, address + path + ": " + e.getMessage());
         } catch (IOException e) {

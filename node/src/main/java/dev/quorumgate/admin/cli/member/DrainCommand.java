@@ -37,15 +37,15 @@ import picocli.CommandLine.Parameters;
             "Exit code 6: do not stop the node."
         })
 public final class DrainCommand extends OnlineCommand {
-    private static final long PAUSE_MILLIS = 1000;
+    private static final long POLL_INTERVAL_MILLIS = 1000;
 
     /**
      * How long a missing quorum or a failing RPC is treated as temporary. An election or another member's restart takes
      * less time.
      */
-    private static final Duration BRIEF = Duration.ofSeconds(30);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-    private static final Set<Status.Code> AGAIN =
+    private static final Set<Status.Code> RETRYABLE_CODES =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.ABORTED);
 
     @Parameters(paramLabel = "NAME", description = "The node.")
@@ -58,7 +58,7 @@ public final class DrainCommand extends OnlineCommand {
             description =
                     "Drain the node even if no other member is ready. With --wait, do not wait if all others are drained."
                             + " The value is the cluster id.")
-    private String force = "";
+    private String forceClusterId = "";
 
     @Option(
             names = "--wait",
@@ -73,7 +73,7 @@ public final class DrainCommand extends OnlineCommand {
                     + " waiting for permission to stop. This stops the whole cluster.")
     private boolean allowsFullStop;
 
-    private String printed = "";
+    private String lastMessage = "";
 
     @Override
     protected Duration maxWait() {
@@ -82,35 +82,35 @@ public final class DrainCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
-        show(report(
+        printReport(buildReport(
                 name,
                 true,
                 wait.isPresent()
-                        ? untilItMayBeStopped(endpoints)
-                        : endpoints.stub(timeout()).setDrained(request().build())));
+                        ? awaitStopPermission(endpoints)
+                        : endpoints.stub(timeout()).setDrained(newRequest().build())));
         return ExitCode.DONE;
     }
 
-    private SetDrainedReply untilItMayBeStopped(Endpoints endpoints) throws InterruptedException {
-        long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
-        long lastNeeded = System.nanoTime();
-        long lastResponse = lastNeeded;
-        Optional<RuntimeException> unanswered = Optional.empty();
+    private SetDrainedReply awaitStopPermission(Endpoints endpoints) throws InterruptedException {
+        long deadline = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
+        long graceStartNanos = System.nanoTime();
+        long lastResponseNanos = graceStartNanos;
+        Optional<RuntimeException> lastFailure = Optional.empty();
         boolean wasDrained = true;
         do {
-            boolean isNeeded = System.nanoTime() - lastNeeded < BRIEF.toNanos();
+            boolean isInGracePeriod = System.nanoTime() - graceStartNanos < GRACE_PERIOD.toNanos();
             try {
                 SetDrainedReply reply = endpoints
                         .stub(timeout())
-                        .setDrained(request()
+                        .setDrained(newRequest()
                                 .setBeforeStop(true)
                                 .setWaitMillis(Math.max(
-                                        0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()) - PAUSE_MILLIS))
-                                .setAcceptNoMajority(!isNeeded)
+                                        0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()) - POLL_INTERVAL_MILLIS))
+                                .setAcceptNoMajority(!isInGracePeriod)
                                 .setAllowFullStop(allowsFullStop)
                                 .build());
-                lastResponse = System.nanoTime();
-                unanswered = Optional.empty();
+                lastResponseNanos = System.nanoTime();
+                lastFailure = Optional.empty();
                 wasDrained &= reply.getWasDrained(); // later calls always find the node drained
                 if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
                     throw new CliException(
@@ -119,24 +119,24 @@ public final class DrainCommand extends OnlineCommand {
                                     + " is drained, but its version does not report whether it may be stopped; see: quorumgate status");
                 }
                 if (reply.getStop() == Stop.COSTS_MAJORITY) {
-                    lastNeeded = System.nanoTime();
-                } else if (reply.getStop() != Stop.COSTS_NOTHING || !isNeeded) {
-                    say(name + " may be stopped now");
+                    graceStartNanos = System.nanoTime();
+                } else if (reply.getStop() != Stop.COSTS_NOTHING || !isInGracePeriod) {
+                    printMessage(name + " may be stopped now");
                     return reply.toBuilder().setWasDrained(wasDrained).build();
                 }
-                print(reply);
+                printWaitReason(reply);
             } catch (CliException | StatusRuntimeException e) {
-                if (System.nanoTime() - lastResponse >= BRIEF.toNanos() || isFinal(e)) {
+                if (System.nanoTime() - lastResponseNanos >= GRACE_PERIOD.toNanos() || isPermanentFailure(e)) {
                     throw e;
                 }
-                lastNeeded = System.nanoTime(); // a failed call does not prove a loss of quorum
-                unanswered = Optional.of(e);
-                endpoints.startOver();
+                graceStartNanos = System.nanoTime(); // a failed call does not prove a loss of quorum
+                lastFailure = Optional.of(e);
+                endpoints.resetConnection();
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-        } while (System.nanoTime() - end < 0);
-        if (unanswered.isPresent()) {
-            throw unanswered.get();
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
+        } while (System.nanoTime() - deadline < 0);
+        if (lastFailure.isPresent()) {
+            throw lastFailure.get();
         }
         throw new CliException(
                 ExitCode.REFUSED,
@@ -145,38 +145,38 @@ public final class DrainCommand extends OnlineCommand {
                         + name);
     }
 
-    private SetDrainedRequest.Builder request() {
-        return SetDrainedRequest.newBuilder().setName(name).setDrained(true).setForceClusterId(force);
+    private SetDrainedRequest.Builder newRequest() {
+        return SetDrainedRequest.newBuilder().setName(name).setDrained(true).setForceClusterId(forceClusterId);
     }
 
-    private void print(SetDrainedReply reply) {
-        String away = String.join(", ", reply.getAwayList());
-        String text = "waiting: without " + name + " the other members have no quorum"
-                + (away.isEmpty() ? "" : "; not ready: " + away)
+    private void printWaitReason(SetDrainedReply reply) {
+        String unready = String.join(", ", reply.getAwayList());
+        String message = "waiting: without " + name + " the other members have no quorum"
+                + (unready.isEmpty() ? "" : "; not ready: " + unready)
                 + reply.getStoppingList().stream()
                         .map(other -> "\n" + other
                                 + " may stop at any moment. Restart it, or revoke its permission to stop: quorumgate undrain "
                                 + other)
                         .collect(Collectors.joining());
-        if (!text.equals(printed)) {
-            say(text);
-            printed = text;
+        if (!message.equals(lastMessage)) {
+            printMessage(message);
+            lastMessage = message;
         }
     }
 
-    private static boolean isFinal(RuntimeException failure) {
-        if (failure instanceof CliException known) {
-            return known.exitCode() != ExitCode.UNREACHABLE;
+    private static boolean isPermanentFailure(RuntimeException failure) {
+        if (failure instanceof CliException cliError) {
+            return cliError.exitCode() != ExitCode.UNREACHABLE;
         }
-        return failure instanceof StatusRuntimeException refused
-                && !AGAIN.contains(refused.getStatus().getCode());
+        return failure instanceof StatusRuntimeException rpcError
+                && !RETRYABLE_CODES.contains(rpcError.getStatus().getCode());
     }
 
-    static Report report(String name, boolean isDrained, SetDrainedReply reply) {
+    static Report buildReport(String name, boolean isDrained, SetDrainedReply reply) {
         return new Report()
-                .fact("name", Cell.of(name))
-                .fact("drained", Cell.yesOrNo(isDrained))
-                .fact("was_drained", Cell.yesOrNo(reply.getWasDrained()))
-                .fact("leader", Cell.of(reply.getLeader()));
+                .addField("name", Cell.of(name))
+                .addField("drained", Cell.ofYesNo(isDrained))
+                .addField("was_drained", Cell.ofYesNo(reply.getWasDrained()))
+                .addField("leader", Cell.of(reply.getLeader()));
     }
 }

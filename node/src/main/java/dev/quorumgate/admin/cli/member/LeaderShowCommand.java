@@ -19,7 +19,7 @@ public final class LeaderShowCommand extends OnlineCommand {
         if (reply.getLeader().isEmpty()) {
             throw new CliException(ExitCode.NO_QUORUM, "no leader has a quorum; see 'quorumgate status'");
         }
-        show(new Report().fact("leader", Cell.of(reply.getLeader())).fact("term", Cell.of(reply.getTerm())));
+        printReport(new Report().addField("leader", Cell.of(reply.getLeader())).addField("term", Cell.of(reply.getTerm())));
         return ExitCode.DONE;
     }
 }

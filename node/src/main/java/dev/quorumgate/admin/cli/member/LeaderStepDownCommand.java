@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 public final class LeaderStepDownCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        show(LeaderTransferCommand.report(endpoints
+        printReport(LeaderTransferCommand.buildReport(endpoints
                 .stub()
                 .transferLeadership(
                         TransferLeadershipRequest.newBuilder().setStepDown(true).build())));

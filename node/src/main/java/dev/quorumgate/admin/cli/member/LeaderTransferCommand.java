@@ -26,15 +26,15 @@ public final class LeaderTransferCommand extends OnlineCommand {
                 .stub()
                 .transferLeadership(
                         TransferLeadershipRequest.newBuilder().setTo(name).build());
-        show(report(reply));
+        printReport(buildReport(reply));
         return ExitCode.DONE;
     }
 
-    static Report report(TransferLeadershipReply reply) {
+    static Report buildReport(TransferLeadershipReply reply) {
         return new Report()
-                .fact("leader", Cell.of(reply.getLeader()))
-                .fact("leader_before", Cell.of(reply.getLeaderBefore()))
-                .fact("term", Cell.of(reply.getTerm()))
-                .fact("millis", "time", Cell.millis(reply.getMillis()));
+                .addField("leader", Cell.of(reply.getLeader()))
+                .addField("leader_before", Cell.of(reply.getLeaderBefore()))
+                .addField("term", Cell.of(reply.getTerm()))
+                .addField("millis", "time", Cell.ofMillis(reply.getMillis()));
     }
 }

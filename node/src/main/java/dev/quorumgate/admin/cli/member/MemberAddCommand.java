@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
             "Add a node that was started with --cluster.join. Without --promote, it joins as a non-voter.",
             "Prints the command that starts the node. With --dry-run, does nothing else."
         })
-public final class MemberAddCommand extends MembershipCommand.OfNewNode {
-    private static final long PAUSE_MILLIS = 200;
+public final class MemberAddCommand extends MembershipCommand.NewNodeCommand {
+    private static final long RETRY_DELAY_MILLIS = 200;
 
     @Parameters(
             paramLabel = MemberAddressConverter.LABEL,
@@ -30,29 +30,29 @@ public final class MemberAddCommand extends MembershipCommand.OfNewNode {
     private MemberAddress node = MemberAddress.getDefaultInstance();
 
     @Option(names = "--promote", description = "Promote the node to voter once it has caught up.")
-    private boolean isPromoting;
+    private boolean shouldPromote;
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
-        MemberProgress last = follow(endpoints
+        MemberProgress progress = followProgress(endpoints
                 .stub()
                 .addMember(AddMemberRequest.newBuilder()
                         .setMember(node)
-                        .setWaitMillis(waitForNode().toMillis())
-                        .setDryRun(force().isDryRun())
-                        .setForceClusterId(force().clusterId())
+                        .setWaitMillis(nodeStartTimeout().toMillis())
+                        .setDryRun(forceOption().isDryRun())
+                        .setForceClusterId(forceOption().clusterId())
                         .build()));
-        if (!isPromoting || force().isDryRun()) {
-            show(last);
-            if (!force().isDryRun() && !last.getNothingToDo()) {
-                say(node.getName()
+        if (!shouldPromote || forceOption().isDryRun()) {
+            printResult(progress);
+            if (!forceOption().isDryRun() && !progress.getNothingToDo()) {
+                printMessage(node.getName()
                         + " is still a non-voter, so it does not help when another member fails; run: quorumgate member promote "
                         + node.getName());
             }
             return ExitCode.DONE;
         }
-        if (!last.getNote().isEmpty()) {
-            say(last.getNote());
+        if (!progress.getNote().isEmpty()) {
+            printMessage(progress.getNote());
         }
         promote(endpoints);
         return ExitCode.DONE;
@@ -64,19 +64,19 @@ public final class MemberAddCommand extends MembershipCommand.OfNewNode {
     private void promote(Endpoints endpoints) throws InterruptedException {
         PromoteMemberRequest request = PromoteMemberRequest.newBuilder()
                 .setName(node.getName())
-                .setForceClusterId(force().clusterId())
+                .setForceClusterId(forceOption().clusterId())
                 .build();
-        long end = System.nanoTime() + waitForNode().toNanos();
+        long deadline = System.nanoTime() + nodeStartTimeout().toNanos();
         while (true) {
             try {
-                show(request.getName(), endpoints.stub(timeout()).promoteMember(request));
+                printResult(request.getName(), endpoints.stub(timeout()).promoteMember(request));
                 return;
             } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || System.nanoTime() - end >= 0) {
+                if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         }
     }
 }

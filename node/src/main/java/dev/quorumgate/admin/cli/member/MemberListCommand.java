@@ -19,29 +19,29 @@ public final class MemberListCommand extends OnlineCommand {
     protected ExitCode run(Endpoints endpoints) {
         StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
         Report report = new Report();
-        Report.Section members = report.section("members")
-                .column("name")
-                .column("role")
-                .column("peer_id")
-                .column("raft_address", "RAFT")
-                .column("admin_address", "ADMIN")
-                .number("applied_index", "APPLIED")
-                .number("lag_entries", "LAG");
+        Report.Section members = report.addSection("members")
+                .addColumn("name")
+                .addColumn("role")
+                .addColumn("peer_id")
+                .addColumn("raft_address", "RAFT")
+                .addColumn("admin_address", "ADMIN")
+                .addNumberColumn("applied_index", "APPLIED")
+                .addNumberColumn("lag_entries", "LAG");
         for (StatusReply.Row row : reply.getMembersList()) {
             NodeReport node = row.getReport();
             MemberAddress member = node.getMember();
-            members.row(
+            members.addRow(
                     Cell.of(member.getName()),
                     Cell.of(
-                            CliMessages.word(node.getRole()),
-                            CliMessages.word(node.getRole()).replace('_', '-')),
+                            CliMessages.lowerCaseName(node.getRole()),
+                            CliMessages.lowerCaseName(node.getRole()).replace('_', '-')),
                     Cell.of(member.getPeerId()),
                     Cell.of(member.getRaftAddress()),
                     Cell.of(member.getAdminAddress()),
-                    Cell.count(node.getVersion().isEmpty() ? -1 : node.getAppliedIndex()),
-                    Cell.count(row.getLagEntries()));
+                    Cell.ofCount(node.getVersion().isEmpty() ? -1 : node.getAppliedIndex()),
+                    Cell.ofCount(row.getLagEntries()));
         }
-        show(report);
+        printReport(report);
         return ExitCode.DONE;
     }
 }

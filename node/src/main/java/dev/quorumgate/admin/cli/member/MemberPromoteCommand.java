@@ -14,14 +14,14 @@ public final class MemberPromoteCommand extends MembershipCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        show(
+        printResult(
                 name,
                 endpoints
                         .stub()
                         .promoteMember(PromoteMemberRequest.newBuilder()
                                 .setName(name)
-                                .setDryRun(force().isDryRun())
-                                .setForceClusterId(force().clusterId())
+                                .setDryRun(forceOption().isDryRun())
+                                .setForceClusterId(forceOption().clusterId())
                                 .build()));
         return ExitCode.DONE;
     }

@@ -21,25 +21,25 @@ public final class MemberRemoveCommand extends MembershipCommand {
     private String name = "";
 
     @Option(names = "--if-exists", description = "Succeed if there is no such member.")
-    private boolean isLenient;
+    private boolean ignoresMissing;
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         try {
-            show(
+            printResult(
                     name,
                     endpoints
                             .stub()
                             .removeMember(RemoveMemberRequest.newBuilder()
                                     .setName(name)
-                                    .setDryRun(force().isDryRun())
-                                    .setForceClusterId(force().clusterId())
+                                    .setDryRun(forceOption().isDryRun())
+                                    .setForceClusterId(forceOption().clusterId())
                                     .build()));
         } catch (StatusRuntimeException e) {
-            if (!isLenient || e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+            if (!ignoresMissing || e.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw e;
             }
-            show(new Report().fact("member", Cell.of(name)).fact("state", Cell.of("nothing to do")));
+            printReport(new Report().addField("member", Cell.of(name)).addField("state", Cell.of("nothing to do")));
         }
         return ExitCode.DONE;
     }

@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
                     + " so that it becomes a voter before the old member leaves.",
             "If the replacement is interrupted, run the same command again to finish it."
         })
-public final class MemberReplaceCommand extends MembershipCommand.OfNewNode {
+public final class MemberReplaceCommand extends MembershipCommand.NewNodeCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The member to replace.")
-    private String leaving = "";
+    private String oldMember = "";
 
     @Parameters(
             index = "1",
@@ -32,25 +32,25 @@ public final class MemberReplaceCommand extends MembershipCommand.OfNewNode {
             arity = "0..1",
             converter = MemberAddressConverter.class,
             description = "The new node. It may have the same name. Default: the name and address of the old member.")
-    private @Nullable MemberAddress node;
+    private @Nullable MemberAddress newNode;
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
         try {
-            show(follow(endpoints
+            printResult(followProgress(endpoints
                     .stub()
                     .replaceMember(ReplaceMemberRequest.newBuilder()
-                            .setLeaving(leaving)
-                            .setComing(node == null ? addressOf(leaving, endpoints) : node)
-                            .setWaitMillis(waitForNode().toMillis())
-                            .setDryRun(force().isDryRun())
-                            .setForceClusterId(force().clusterId())
+                            .setLeaving(oldMember)
+                            .setComing(newNode == null ? fetchMemberAddress(oldMember, endpoints) : newNode)
+                            .setWaitMillis(nodeStartTimeout().toMillis())
+                            .setDryRun(forceOption().isDryRun())
+                            .setForceClusterId(forceOption().clusterId())
                             .build())));
         } catch (StatusRuntimeException e) {
             Status.Code code = e.getStatus().getCode();
             // The steps are quick, so the leader may fail midway before it has reported any progress.
-            if (hasBegun() || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
-                say("if the replacement is incomplete, run the same command again to finish it");
+            if (hasChangeStarted() || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED) {
+                printMessage("if the replacement is incomplete, run the same command again to finish it");
             }
             throw e;
         }
@@ -58,7 +58,7 @@ public final class MemberReplaceCommand extends MembershipCommand.OfNewNode {
     }
 
     /** Returns the named member's addresses from the current cluster configuration. */
-    private static MemberAddress addressOf(String name, Endpoints endpoints) {
+    private static MemberAddress fetchMemberAddress(String name, Endpoints endpoints) {
         return endpoints.stub().status(StatusRequest.getDefaultInstance()).getMembersList().stream()
                 .map(row -> row.getReport().getMember())
                 .filter(member -> member.getName().equals(name))

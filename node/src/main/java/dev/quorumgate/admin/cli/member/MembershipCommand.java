@@ -17,43 +17,43 @@ import picocli.CommandLine.Option;
 
 /** Base class for the commands that change cluster membership. */
 abstract class MembershipCommand extends OnlineCommand {
-    private static final Duration CATCHING_UP = Duration.ofMinutes(10);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
 
     @Mixin
-    private ForceOption force = new ForceOption();
+    private ForceOption forceOption = new ForceOption();
 
-    final ForceOption force() {
-        return force;
+    final ForceOption forceOption() {
+        return forceOption;
     }
 
-    final Report report(String name, boolean isNothingToDo, QuorumChange quorum, String note) {
+    final Report buildReport(String name, boolean isNoOp, QuorumChange quorum, String note) {
         return new Report()
-                .fact("member", Cell.of(name))
-                .fact("state", Cell.of(state(isNothingToDo)))
-                .fact("quorum_before", CliMessages.quorum(quorum.getBefore()))
-                .fact("quorum_after", CliMessages.quorum(quorum.getAfter()))
-                .fact("note", Cell.of(note));
+                .addField("member", Cell.of(name))
+                .addField("state", Cell.of(describeOutcome(isNoOp)))
+                .addField("quorum_before", CliMessages.quorumCell(quorum.getBefore()))
+                .addField("quorum_after", CliMessages.quorumCell(quorum.getAfter()))
+                .addField("note", Cell.of(note));
     }
 
-    final void show(String name, MembershipReply reply) {
+    final void printResult(String name, MembershipReply reply) {
         Report report = reply.hasQuorum()
-                ? report(name, reply.getNothingToDo(), reply.getQuorum(), reply.getNote())
+                ? buildReport(name, reply.getNothingToDo(), reply.getQuorum(), reply.getNote())
                 : new Report()
-                        .fact("member", Cell.of(name))
-                        .fact("state", Cell.of(state(reply.getNothingToDo())))
-                        .fact("note", Cell.of(reply.getNote()));
-        show(report.fact("configuration_index", Cell.of(reply.getConfigurationIndex())));
+                        .addField("member", Cell.of(name))
+                        .addField("state", Cell.of(describeOutcome(reply.getNothingToDo())))
+                        .addField("note", Cell.of(reply.getNote()));
+        printReport(report.addField("configuration_index", Cell.of(reply.getConfigurationIndex())));
     }
 
-    private String state(boolean isNothingToDo) {
-        if (isNothingToDo) {
+    private String describeOutcome(boolean isNoOp) {
+        if (isNoOp) {
             return "nothing to do";
         }
-        return force.isDryRun() ? "would be done" : "done";
+        return forceOption.isDryRun() ? "would be done" : "done";
     }
 
     /** Base class for the commands that add a node to the cluster. The new node must be running. */
-    abstract static class OfNewNode extends MembershipCommand {
+    abstract static class NewNodeCommand extends MembershipCommand {
         @Option(
                 names = "--wait",
                 paramLabel = "TIME",
@@ -61,7 +61,7 @@ abstract class MembershipCommand extends OnlineCommand {
                 description = "Maximum time to wait for the node to start. Default: the value of --timeout.")
         private Optional<Duration> wait = Optional.empty();
 
-        private boolean hasBegun;
+        private boolean hasChangeStarted;
         private boolean hasWarned;
 
         /**
@@ -70,42 +70,42 @@ abstract class MembershipCommand extends OnlineCommand {
          */
         @Override
         protected Duration maxWait() {
-            return force().isDryRun() ? timeout() : waitForNode().plus(CATCHING_UP);
+            return forceOption().isDryRun() ? timeout() : nodeStartTimeout().plus(CATCH_UP_TIMEOUT);
         }
 
-        final Duration waitForNode() {
+        final Duration nodeStartTimeout() {
             return wait.orElse(timeout());
         }
 
         /** Prints the progress of a membership change, and returns the last progress message. */
-        final MemberProgress follow(Iterator<MemberProgress> messages) {
-            MemberProgress last = MemberProgress.getDefaultInstance();
-            String printed = "";
+        final MemberProgress followProgress(Iterator<MemberProgress> messages) {
+            MemberProgress progress = MemberProgress.getDefaultInstance();
+            String lastMessage = "";
             String startCommand = "";
             while (messages.hasNext()) {
-                last = messages.next();
-                hasBegun |= last.getPhase() == MemberProgress.Phase.CATCHING_UP
-                        || last.getPhase() == MemberProgress.Phase.COMMITTING;
-                String text = describe(last);
-                if (!text.equals(printed) && !force().isDryRun()) {
-                    say(text);
-                    printed = text;
+                progress = messages.next();
+                hasChangeStarted |= progress.getPhase() == MemberProgress.Phase.CATCHING_UP
+                        || progress.getPhase() == MemberProgress.Phase.COMMITTING;
+                String message = describeProgress(progress);
+                if (!message.equals(lastMessage) && !forceOption().isDryRun()) {
+                    printMessage(message);
+                    lastMessage = message;
                 }
-                if (!hasWarned && !last.getWarning().isEmpty()) {
-                    say("warning: " + last.getWarning());
+                if (!hasWarned && !progress.getWarning().isEmpty()) {
+                    printMessage("warning: " + progress.getWarning());
                     hasWarned = true;
                 }
-                startCommand = last.getStartCommand().isEmpty() ? startCommand : last.getStartCommand();
+                startCommand = progress.getStartCommand().isEmpty() ? startCommand : progress.getStartCommand();
             }
-            return last.toBuilder().setStartCommand(startCommand).build();
+            return progress.toBuilder().setStartCommand(startCommand).build();
         }
 
         /** Returns whether the leader has reported that the membership change started. */
-        final boolean hasBegun() {
-            return hasBegun;
+        final boolean hasChangeStarted() {
+            return hasChangeStarted;
         }
 
-        private static String describe(MemberProgress progress) {
+        private static String describeProgress(MemberProgress progress) {
             String name = progress.getMember().getName();
             return switch (progress.getPhase()) {
                 case AWAITED ->
@@ -123,12 +123,12 @@ abstract class MembershipCommand extends OnlineCommand {
             };
         }
 
-        final void show(MemberProgress last) {
-            Report report = report(last.getMember().getName(), last.getNothingToDo(), last.getQuorum(), last.getNote());
-            if (force().isDryRun()) {
-                report.fact("start_command", Cell.of(last.getStartCommand()));
+        final void printResult(MemberProgress progress) {
+            Report report = buildReport(progress.getMember().getName(), progress.getNothingToDo(), progress.getQuorum(), progress.getNote());
+            if (forceOption().isDryRun()) {
+                report.addField("start_command", Cell.of(progress.getStartCommand()));
             }
-            show(report);
+            printReport(report);
         }
     }
 }

@@ -15,7 +15,7 @@ public final class UndrainCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        show(DrainCommand.report(
+        printReport(DrainCommand.buildReport(
                 name,
                 false,
                 endpoints

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  *     {@link java.util.List} or {@link java.util.Map} of these, or null if the cell is empty
  * @param text the text for table output
  */
-public record Cell(@Nullable Object data, String text, CellStyle mood) {
-    private static final String NOTHING = "-";
+public record Cell(@Nullable Object data, String text, CellStyle style) {
+    private static final String EMPTY_TEXT = "-";
 
     /** Returns a cell that displays the value's string form, or a dash if that string is empty. */
     public static Cell of(Object data) {
         String text = data.toString();
-        return new Cell(data, text.isEmpty() ? NOTHING : text, CellStyle.PLAIN);
+        return new Cell(data, text.isEmpty() ? EMPTY_TEXT : text, CellStyle.PLAIN);
     }
 
     /** Returns a cell with a separate display text for table output. */
@@ -29,31 +29,31 @@ public record Cell(@Nullable Object data, String text, CellStyle mood) {
         return new Cell(data, text, CellStyle.PLAIN);
     }
 
-    public static Cell yesOrNo(boolean value) {
+    public static Cell ofYesNo(boolean value) {
         return of(value, value ? "yes" : "no");
     }
 
-    public static Cell nothing() {
-        return new Cell(null, NOTHING, CellStyle.PLAIN);
+    public static Cell empty() {
+        return new Cell(null, EMPTY_TEXT, CellStyle.PLAIN);
     }
 
     /** Returns a cell for a count, or an empty cell if the count is negative. */
-    public static Cell count(long number) {
-        return number < 0 ? nothing() : of(number);
+    public static Cell ofCount(long number) {
+        return number < 0 ? empty() : of(number);
     }
 
     /** Returns a cell for a duration in milliseconds, or an empty cell if the duration is negative. */
-    public static Cell millis(long millis) {
-        return millis < 0 ? nothing() : of(millis, describe(Duration.ofMillis(millis)));
+    public static Cell ofMillis(long millis) {
+        return millis < 0 ? empty() : of(millis, formatDuration(Duration.ofMillis(millis)));
     }
 
     /** Returns a cell for a size in bytes, or an empty cell if the size is negative. */
-    public static Cell bytes(long bytes) {
-        return bytes < 0 ? nothing() : of(bytes, ByteCount.formatPrecisely(bytes));
+    public static Cell ofBytes(long bytes) {
+        return bytes < 0 ? empty() : of(bytes, ByteCount.formatPrecisely(bytes));
     }
 
     /** Returns a cell that shows a 64-bit hash in hexadecimal. */
-    public static Cell hash(long hash) {
+    public static Cell ofHash(long hash) {
         return of(String.format("%016x", hash));
     }
 
@@ -61,34 +61,34 @@ public record Cell(@Nullable Object data, String text, CellStyle mood) {
      * Returns a cell for a timestamp, which tables show relative to {@code now}. Returns an empty cell for the Unix
      * epoch.
      */
-    public static Cell time(Instant time, Instant now) {
+    public static Cell ofTime(Instant time, Instant now) {
         if (time.equals(Instant.EPOCH)) {
-            return nothing();
+            return empty();
         }
         String data = DateTimeFormatter.ISO_INSTANT.format(time.truncatedTo(ChronoUnit.MILLIS));
-        Duration ago = Duration.between(time, now);
-        return of(data, ago.isNegative() ? "in " + describe(ago.negated()) : describe(ago) + " ago");
+        Duration age = Duration.between(time, now);
+        return of(data, age.isNegative() ? "in " + formatDuration(age.negated()) : formatDuration(age) + " ago");
     }
 
-    public Cell in(CellStyle other) {
-        return new Cell(data, text, other);
+    public Cell withStyle(CellStyle newStyle) {
+        return new Cell(data, text, newStyle);
     }
 
     /** Formats a duration with at most two units, such as {@code 3m 20s}. */
-    public static String describe(Duration time) {
-        if (time.toMillis() < 1000) {
-            return time.toMillis() + "ms";
+    public static String formatDuration(Duration duration) {
+        if (duration.toMillis() < 1000) {
+            return duration.toMillis() + "ms";
         }
-        if (time.toSeconds() < 60) {
-            return time.toMillis() % 1000 == 0 || time.toSeconds() >= 10
-                    ? time.toSeconds() + "s"
-                    : String.format(Locale.ROOT, "%.1fs", time.toMillis() / 1000.0);
+        if (duration.toSeconds() < 60) {
+            return duration.toMillis() % 1000 == 0 || duration.toSeconds() >= 10
+                    ? duration.toSeconds() + "s"
+                    : String.format(Locale.ROOT, "%.1fs", duration.toMillis() / 1000.0);
         }
-        if (time.toMinutes() < 60) {
-            return time.toMinutes() + "m " + time.toSecondsPart() + "s";
+        if (duration.toMinutes() < 60) {
+            return duration.toMinutes() + "m " + duration.toSecondsPart() + "s";
         }
-        return time.toHours() < 24
-                ? time.toHours() + "h " + time.toMinutesPart() + "m"
-                : time.toDays() + "d " + time.toHoursPart() + "h";
+        return duration.toHours() < 24
+                ? duration.toHours() + "h " + duration.toMinutesPart() + "m"
+                : duration.toDays() + "d " + duration.toHoursPart() + "h";
     }
 }

@@ -7,13 +7,13 @@ public enum CellStyle {
     WARNING("33"),
     BAD("31");
 
-    private final String code;
+    private final String ansiCode;
 
-    CellStyle(String code) {
-        this.code = code;
+    CellStyle(String ansiCode) {
+        this.ansiCode = ansiCode;
     }
 
-    String paint(String text) {
-        return code.isEmpty() ? text : "\u001b[" + code + "m" + text + "\u001b[0m";
+    String colorize(String text) {
+        return ansiCode.isEmpty() ? text : "\u001b[" + ansiCode + "m" + text + "\u001b[0m";
     }
 }

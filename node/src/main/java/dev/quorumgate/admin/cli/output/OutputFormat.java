@@ -10,29 +10,29 @@ import org.jspecify.annotations.Nullable;
 public enum OutputFormat {
     TABLE {
         @Override
-        public String write(Report report, boolean isColoured) {
-            return Table.write(report, isColoured);
+        public String write(Report report, boolean useColor) {
+            return TableRenderer.write(report, useColor);
         }
     },
     JSON {
         @Override
-        public String write(Report report, boolean isColoured) {
-            return Json.write(tree(report));
+        public String write(Report report, boolean useColor) {
+            return JsonRenderer.write(toTree(report));
         }
     },
     YAML {
         @Override
-        public String write(Report report, boolean isColoured) {
-            return Yaml.write(tree(report));
+        public String write(Report report, boolean useColor) {
+            return YamlRenderer.write(toTree(report));
         }
     };
 
     /** Renders the report as text with a trailing newline. */
-    public abstract String write(Report report, boolean isColoured);
+    public abstract String write(Report report, boolean useColor);
 
-    private static Map<String, @Nullable Object> tree(Report report) {
+    private static Map<String, @Nullable Object> toTree(Report report) {
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        report.facts().forEach(fact -> tree.put(fact.key(), fact.value().data()));
+        report.fields().forEach(fact -> tree.put(fact.key(), fact.value().data()));
         for (Report.Section section : report.sections()) {
             List<Object> rows = new ArrayList<>();
             for (List<Cell> cells : section.rows) {
@@ -40,7 +40,7 @@ public enum OutputFormat {
                 for (int i = 0; i < cells.size(); i++) {
                     row.put(section.columns.get(i).key(), cells.get(i).data());
                 }
-                section.furtherByRow.getOrDefault(rows.size(), Map.of()).forEach(row::putIfAbsent);
+                section.extraFieldsByRow.getOrDefault(rows.size(), Map.of()).forEach(row::putIfAbsent);
                 rows.add(row);
             }
             tree.put(section.key, rows);

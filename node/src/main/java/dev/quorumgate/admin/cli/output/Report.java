@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * and each table is a list of objects.
  */
 public final class Report {
-    private final List<Fact> facts = new ArrayList<>();
+    private final List<Field> fields = new ArrayList<>();
     private final List<Section> sections = new ArrayList<>();
 
     /**
@@ -21,40 +21,40 @@ public final class Report {
      * @param key the snake_case key in JSON and YAML output
      * @param label the human-readable name in table output
      */
-    record Fact(String key, String label, Cell value) {}
+    record Field(String key, String label, Cell value) {}
 
     /** A table within a report, built row by row. */
     public static final class Section {
         final String key;
         final List<Column> columns = new ArrayList<>();
         final List<List<Cell>> rows = new ArrayList<>();
-        final Map<Integer, Map<String, @Nullable Object>> furtherByRow = new HashMap<>();
-        private int fields;
+        final Map<Integer, Map<String, @Nullable Object>> extraFieldsByRow = new HashMap<>();
+        private int hiddenColumnCount;
 
         Section(String key) {
             this.key = key;
         }
 
         /** Adds a text column. */
-        public Section column(String key) {
-            columns.add(new Column(key, header(key), false));
+        public Section addColumn(String key) {
+            columns.add(new Column(key, toHeader(key), false));
             return this;
         }
 
         /** Adds a text column whose header differs from its key. */
-        public Section column(String key, String header) {
+        public Section addColumn(String key, String header) {
             columns.add(new Column(key, header, false));
             return this;
         }
 
         /** Adds a column of right-aligned numbers. */
-        public Section number(String key) {
-            columns.add(new Column(key, header(key), true));
+        public Section addNumberColumn(String key) {
+            columns.add(new Column(key, toHeader(key), true));
             return this;
         }
 
         /** Adds a column of numbers whose header differs from its key. */
-        public Section number(String key, String header) {
+        public Section addNumberColumn(String key, String header) {
             columns.add(new Column(key, header, true));
             return this;
         }
@@ -63,22 +63,22 @@ public final class Report {
          * Adds columns that appear only in JSON and YAML output. Must be called after all other columns have been
          * added.
          */
-        public Section fields(String... keys) {
-            Stream.of(keys).forEach(this::column);
-            fields += keys.length;
+        public Section addHiddenColumns(String... keys) {
+            Stream.of(keys).forEach(this::addColumn);
+            hiddenColumnCount += keys.length;
             return this;
         }
 
         /** Returns a copy of this table without the columns that appear only in JSON and YAML output. */
-        Section forPeople() {
-            Section shown = new Section(key);
-            shown.columns.addAll(columns.subList(0, columns.size() - fields));
-            rows.forEach(row -> shown.rows.add(row.subList(0, shown.columns.size())));
-            return shown;
+        Section withoutHiddenColumns() {
+            Section visible = new Section(key);
+            visible.columns.addAll(columns.subList(0, columns.size() - hiddenColumnCount));
+            rows.forEach(row -> visible.rows.add(row.subList(0, visible.columns.size())));
+            return visible;
         }
 
         /** Adds a row, with a cell for each column. */
-        public Section row(Cell... cells) {
+        public Section addRow(Cell... cells) {
             if (cells.length != columns.size()) {
                 throw new IllegalArgumentException(cells.length + " cells for " + columns.size() + " columns");
             }
@@ -90,12 +90,12 @@ public final class Report {
          * Adds fields to the last row, for JSON and YAML output only. The row's cells take precedence over fields with
          * the same key.
          */
-        public Section further(Map<String, @Nullable Object> values) {
-            furtherByRow.put(rows.size() - 1, values);
+        public Section extendLastRow(Map<String, @Nullable Object> values) {
+            extraFieldsByRow.put(rows.size() - 1, values);
             return this;
         }
 
-        private static String header(String key) {
+        private static String toHeader(String key) {
             return key.toUpperCase(java.util.Locale.ROOT).replace('_', ' ');
         }
     }
@@ -103,12 +103,12 @@ public final class Report {
     record Column(String key, String header, boolean isNumber) {}
 
     /** Adds a top-level field, whose label is the key with underscores replaced by spaces. */
-    public Report fact(String key, Cell value) {
-        return fact(key, key.replace('_', ' '), value);
+    public Report addField(String key, Cell value) {
+        return addField(key, key.replace('_', ' '), value);
     }
 
-    public Report fact(String key, String label, Cell value) {
-        facts.add(new Fact(key, label, value));
+    public Report addField(String key, String label, Cell value) {
+        fields.add(new Field(key, label, value));
         return this;
     }
 
@@ -117,7 +117,7 @@ public final class Report {
      *
      * @param key the table's key in JSON and YAML output, a plural noun such as {@code members}
      */
-    public Section section(String key) {
+    public Section addSection(String key) {
         Section section = new Section(key);
         sections.add(section);
         return section;
@@ -127,17 +127,17 @@ public final class Report {
      * Narrows the tables to fit the terminal width. Afterwards, the report is suitable only for
      * {@link OutputFormat#TABLE}.
      *
-     * @param optional the keys of the columns that may be omitted, least important first
+     * @param optionalColumns the keys of the columns that may be omitted, least important first
      * @return the headers of the non-empty columns that were omitted
      */
-    public List<String> fitTo(int width, List<String> optional) {
-        TableFitter fitter = new TableFitter(width, optional);
-        sections.replaceAll(section -> fitter.fit(section.forPeople()));
-        return fitter.hidden();
+    public List<String> fitToWidth(int width, List<String> optionalColumns) {
+        TableFitter fitter = new TableFitter(width, optionalColumns);
+        sections.replaceAll(section -> fitter.fit(section.withoutHiddenColumns()));
+        return fitter.omittedHeaders();
     }
 
-    List<Fact> facts() {
-        return facts;
+    List<Field> fields() {
+        return fields;
     }
 
     List<Section> sections() {

@@ -8,58 +8,58 @@ import java.util.List;
  */
 final class TableFitter {
     /** The minimum width of a wrapped column. Narrower columns are hard to read. */
-    private static final int WRAPPED_MIN = 24;
+    private static final int WRAP_WIDTH_MIN = 24;
 
     private final int width;
-    private final List<String> optional;
-    private final List<String> hidden = new ArrayList<>();
+    private final List<String> optionalColumns;
+    private final List<String> omittedHeaders = new ArrayList<>();
 
-    TableFitter(int width, List<String> optional) {
+    TableFitter(int width, List<String> optionalColumns) {
         this.width = width;
-        this.optional = optional;
+        this.optionalColumns = optionalColumns;
     }
 
-    List<String> hidden() {
-        return List.copyOf(hidden);
+    List<String> omittedHeaders() {
+        return List.copyOf(omittedHeaders);
     }
 
     Report.Section fit(Report.Section section) {
-        if (section.rows.isEmpty() || fits(Table.widths(section))) {
+        if (section.rows.isEmpty() || fitsTerminal(TableRenderer.measureColumns(section))) {
             return section;
         }
         if (section.rows.size() == 1) {
-            return wrapped(transposed(section));
+            return wrapCells(transpose(section));
         }
         section.rows.replaceAll(ArrayList::new);
         for (int i = section.columns.size() - 1; i > 0; i--) {
             int column = i;
             if (section.rows.stream()
                     .allMatch(
-                            row -> row.get(column).text().equals(Cell.nothing().text()))) {
-                remove(section, column);
+                            row -> row.get(column).text().equals(Cell.empty().text()))) {
+                removeColumn(section, column);
             }
         }
-        for (String key : optional) {
+        for (String key : optionalColumns) {
             int column =
                     section.columns.stream().map(Report.Column::key).toList().indexOf(key);
-            if (column >= 0 && !fits(readableWidths(section))) {
-                hidden.add(section.columns.get(column).header());
-                remove(section, column);
+            if (column >= 0 && !fitsTerminal(computeMinWidths(section))) {
+                omittedHeaders.add(section.columns.get(column).header());
+                removeColumn(section, column);
             }
         }
-        return wrapped(section);
+        return wrapCells(section);
     }
 
-    private static void remove(Report.Section section, int column) {
+    private static void removeColumn(Report.Section section, int column) {
         section.columns.remove(column);
         section.rows.forEach(row -> row.remove(column));
     }
 
     /** Converts a single-row table into a list of header-value pairs, so that no column has to be omitted. */
-    private static Report.Section transposed(Report.Section section) {
-        Report.Section pairs = new Report.Section(section.key).column("field").column("value");
+    private static Report.Section transpose(Report.Section section) {
+        Report.Section pairs = new Report.Section(section.key).addColumn("field").addColumn("value");
         for (int i = 0; i < section.columns.size(); i++) {
-            pairs.row(
+            pairs.addRow(
                     Cell.of(section.columns.get(i).header()),
                     section.rows.get(0).get(i));
         }
@@ -69,53 +69,53 @@ final class TableFitter {
     /**
      * Returns the narrowest readable width of each column. The first column identifies the row, so it gets more space.
      */
-    private List<Integer> readableWidths(Report.Section section) {
-        List<Integer> widths = Table.widths(section);
+    private List<Integer> computeMinWidths(Report.Section section) {
+        List<Integer> widths = TableRenderer.measureColumns(section);
         for (int i = 0; i < widths.size(); i++) {
-            widths.set(i, Math.min(widths.get(i), Math.max(WRAPPED_MIN, i == 0 ? width * 2 / 5 : 0)));
+            widths.set(i, Math.min(widths.get(i), Math.max(WRAP_WIDTH_MIN, i == 0 ? width * 2 / 5 : 0)));
         }
         return widths;
     }
 
-    private boolean fits(List<Integer> widths) {
-        return spare(widths) >= 0;
+    private boolean fitsTerminal(List<Integer> widths) {
+        return remainingWidth(widths) >= 0;
     }
 
-    private int spare(List<Integer> widths) {
-        return width - widths.stream().mapToInt(Integer::intValue).sum() - Table.GAP.length() * (widths.size() - 1);
+    private int remainingWidth(List<Integer> widths) {
+        return width - widths.stream().mapToInt(Integer::intValue).sum() - TableRenderer.COLUMN_GAP.length() * (widths.size() - 1);
     }
 
-    private Report.Section wrapped(Report.Section section) {
-        List<Integer> wanted = Table.widths(section);
-        List<Integer> widths = readableWidths(section);
+    private Report.Section wrapCells(Report.Section section) {
+        List<Integer> fullWidths = TableRenderer.measureColumns(section);
+        List<Integer> widths = computeMinWidths(section);
         for (int i = 0; i < widths.size(); i++) {
-            int header = Table.width(section.columns.get(i).header());
-            widths.set(i, Math.max(header, Math.min(wanted.get(i), widths.get(i) + spare(widths))));
+            int headerWidth = TableRenderer.measureWidth(section.columns.get(i).header());
+            widths.set(i, Math.max(headerWidth, Math.min(fullWidths.get(i), widths.get(i) + remainingWidth(widths))));
         }
-        Report.Section narrow = new Report.Section(section.key);
-        narrow.columns.addAll(section.columns);
+        Report.Section wrapped = new Report.Section(section.key);
+        wrapped.columns.addAll(section.columns);
         for (List<Cell> row : section.rows) {
-            List<String> rest = new ArrayList<>(row.stream().map(Table::shown).toList());
+            List<String> remaining = new ArrayList<>(row.stream().map(TableRenderer::escapeText).toList());
             do {
                 List<Cell> line = new ArrayList<>();
                 for (int i = 0; i < row.size(); i++) {
-                    String part = firstLine(rest.get(i), widths.get(i));
-                    line.add(Cell.of(part, part).in(row.get(i).mood()));
-                    rest.set(i, rest.get(i).substring(part.length()).stripLeading());
+                    String lineText = takeFirstLine(remaining.get(i), widths.get(i));
+                    line.add(Cell.of(lineText, lineText).withStyle(row.get(i).style()));
+                    remaining.set(i, remaining.get(i).substring(lineText.length()).stripLeading());
                 }
-                narrow.rows.add(line);
-            } while (!rest.stream().allMatch(String::isEmpty));
+                wrapped.rows.add(line);
+            } while (!remaining.stream().allMatch(String::isEmpty));
         }
-        return narrow;
+        return wrapped;
     }
 
     /** Returns the prefix of {@code text} that fits on one line, breaking at a space or after a comma if possible. */
-    private static String firstLine(String text, int columns) {
-        if (Table.width(text) <= columns) {
+    private static String takeFirstLine(String text, int columns) {
+        if (TableRenderer.measureWidth(text) <= columns) {
             return text;
         }
         int end = text.offsetByCodePoints(0, columns);
-        int gap = Math.max(text.lastIndexOf(' ', end), text.lastIndexOf(',', end - 1) + 1);
-        return text.substring(0, gap > 0 ? gap : end);
+        int breakIndex = Math.max(text.lastIndexOf(' ', end), text.lastIndexOf(',', end - 1) + 1);
+        return text.substring(0, breakIndex > 0 ? breakIndex : end);
     }
 }

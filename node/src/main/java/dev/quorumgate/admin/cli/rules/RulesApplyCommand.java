@@ -25,22 +25,22 @@ public final class RulesApplyCommand extends RulesFileCommand {
     private boolean isDryRun;
 
     @Option(names = "--yes", description = "Apply the rules without asking, even if they lock clients out.")
-    private boolean isSure;
+    private boolean assumeYes;
 
     @Override
     protected ExitCode run() throws Exception {
-        String text = text();
-        Optional<Prompt> prompt = isDryRun || isSure ? Optional.empty() : Prompt.ifInteractive(err(), readsStdin());
+        String text = readRulesText();
+        Optional<Prompt> prompt = isDryRun || assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), readsStdin());
         return prompt.isPresent() ? applyInteractively(text, prompt.get()) : apply(text);
     }
 
     private ExitCode apply(String text) throws Exception {
-        ApplyRulesReply reply = sendAndWarn(
-                ApplyRulesRequest.newBuilder().setText(text).setDryRun(isDryRun).setRefuseLockout(!isSure));
-        boolean isRefused = !isDryRun && !isSure && reply.getNeedsConfirmation();
-        show(report(reply, text, !isDryRun && !isRefused));
-        if (isRefused) {
-            say("nothing was changed, because these rules " + String.join(" and ", risks(reply, text))
+        ApplyRulesReply reply = sendAndPrintWarnings(
+                ApplyRulesRequest.newBuilder().setText(text).setDryRun(isDryRun).setRefuseLockout(!assumeYes));
+        boolean isRejected = !isDryRun && !assumeYes && reply.getNeedsConfirmation();
+        printReport(buildReport(reply, text, !isDryRun && !isRejected));
+        if (isRejected) {
+            printMessage("nothing was changed, because these rules " + String.join(" and ", describeRisks(reply, text))
                     + "; to confirm, add --yes");
             return ExitCode.REFUSED;
         }
@@ -49,20 +49,20 @@ public final class RulesApplyCommand extends RulesFileCommand {
 
     private ExitCode applyInteractively(String text, Prompt prompt) throws Exception {
         // A confirmation is valid only for the rules that the user has seen.
-        OptionalLong version = ifVersion().isPresent()
-                ? ifVersion()
-                : OptionalLong.of(currentRules().getVersion());
+        OptionalLong version = expectedVersion().isPresent()
+                ? expectedVersion()
+                : OptionalLong.of(fetchRules().getVersion());
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
-        ApplyRulesReply preview = send(file(), request.setDryRun(true), ifVersion());
+        ApplyRulesReply preview = sendRules(file(), request.setDryRun(true), expectedVersion());
         boolean needsYesFlag = preview.getNeedsConfirmation();
-        if (needsYesFlag || risks(preview, text).isEmpty()) {
+        if (needsYesFlag || describeRisks(preview, text).isEmpty()) {
             return apply(text); // omits the version, which needs log format 8
         }
-        if (!confirm(prompt, file(), preview, text)) {
-            say("nothing was changed; to add a rule to the existing ones, use 'rules edit'");
+        if (!confirmChange(prompt, file(), preview, text)) {
+            printMessage("nothing was changed; to add a rule to the existing ones, use 'rules edit'");
             return ExitCode.REFUSED;
         }
-        showConfirmed(send(file(), request.setDryRun(false), version), text);
+        printConfirmedResult(sendRules(file(), request.setDryRun(false), version), text);
         return ExitCode.DONE;
     }
 }

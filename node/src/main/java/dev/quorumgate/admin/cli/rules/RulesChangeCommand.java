@@ -35,15 +35,15 @@ abstract class RulesChangeCommand extends ClusterCommand {
 
     @Override
     protected final Duration maxWait() {
-        return timeout().plus(STEPS);
+        return timeout().plus(BULK_TIMEOUT);
     }
 
     /** Converts line endings to LF, so that the rules text does not depend on the editor. */
-    static String normalize(String text) {
+    static String normalizeLineEndings(String text) {
         return text.replaceAll("\r\n?", "\n");
     }
 
-    final GetRulesReply currentRules() throws Exception {
+    final GetRulesReply fetchRules() throws Exception {
         return withEndpoints(endpoints -> endpoints.stub().getRules(GetRulesRequest.getDefaultInstance()));
     }
 
@@ -54,7 +54,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
      * @param file the document's name in error messages
      * @param version the version that the cluster's current rules must have, or empty to accept any version
      */
-    final ApplyRulesReply send(String file, ApplyRulesRequest.Builder request, OptionalLong version) throws Exception {
+    final ApplyRulesReply sendRules(String file, ApplyRulesRequest.Builder request, OptionalLong version) throws Exception {
         ApplyRulesReply reply = withEndpoints(endpoints -> version.isEmpty()
                 ? endpoints.stub().applyRules(request.build())
                 : endpoints
@@ -63,7 +63,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
                                 .setChange(request)
                                 .setVersion(version.getAsLong())
                                 .build()));
-        reply.getMistakesList().forEach(error -> say(file + ":" + error));
+        reply.getMistakesList().forEach(error -> printMessage(file + ":" + error));
         if (reply.getMistakesCount() > 0) {
             throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
         }
@@ -71,11 +71,11 @@ abstract class RulesChangeCommand extends ClusterCommand {
     }
 
     final void printWarnings(ApplyRulesReply reply) {
-        reply.getWarningsList().forEach(warning -> say("warning: " + warning));
+        reply.getWarningsList().forEach(warning -> printMessage("warning: " + warning));
     }
 
     /** Returns the effects that need confirmation, as phrases that complete the sentence "These rules …". */
-    static List<String> risks(ApplyRulesReply preview, String text) {
+    static List<String> describeRisks(ApplyRulesReply preview, String text) {
         List<String> risks = new ArrayList<>();
         if (preview.getNeedsConfirmation()) {
             risks.add("lock clients out");
@@ -93,47 +93,47 @@ abstract class RulesChangeCommand extends ClusterCommand {
     }
 
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */
-    final boolean confirm(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
-        say(diff(preview, file, text) + "\n");
+    final boolean confirmChange(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
+        printMessage(formatDiff(preview, file, text) + "\n");
         err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
         err().println();
         printWarnings(preview);
-        List<String> risks = risks(preview, text);
+        List<String> risks = describeRisks(preview, text);
         return prompt.confirm(
                 risks.isEmpty() ? "Apply these rules?" : "These rules " + String.join(" and ", risks) + ". Apply them?",
                 false);
     }
 
     /**
-     * Prints the result of a confirmed change. Table output gets only a short message, because {@link #confirm} has
+     * Prints the result of a confirmed change. Table output gets only a short message, because {@link #confirmChange} has
      * already shown the effects.
      */
-    final void showConfirmed(ApplyRulesReply reply, String text) {
+    final void printConfirmedResult(ApplyRulesReply reply, String text) {
         if (format() == OutputFormat.TABLE) {
-            say("the rules were applied");
+            printMessage("the rules were applied");
         } else {
-            show(report(reply, text, true));
+            printReport(buildReport(reply, text, true));
         }
     }
 
-    static String diff(ApplyRulesReply reply, String file, String text) {
-        List<String> before = reply.getPreviousText().lines().toList();
+    static String formatDiff(ApplyRulesReply reply, String file, String text) {
+        List<String> oldLines = reply.getPreviousText().lines().toList();
         return String.join(
                 "\n",
                 UnifiedDiffUtils.generateUnifiedDiff(
                         "cluster",
                         file,
-                        before,
-                        DiffUtils.diff(before, text.lines().toList()),
+                        oldLines,
+                        DiffUtils.diff(oldLines, text.lines().toList()),
                         CONTEXT_LINES));
     }
 
-    final Report report(ApplyRulesReply reply, String text, boolean isAccepted) {
+    final Report buildReport(ApplyRulesReply reply, String text, boolean isAccepted) {
         boolean differs = !reply.getPreviousText().equals(text);
         Report report = new Report()
-                .fact("differs", Cell.yesOrNo(differs))
-                .fact("applied", Cell.yesOrNo(differs && isAccepted))
-                .fact("needs_confirmation", Cell.yesOrNo(reply.getNeedsConfirmation()));
+                .addField("differs", Cell.ofYesNo(differs))
+                .addField("applied", Cell.ofYesNo(differs && isAccepted))
+                .addField("needs_confirmation", Cell.ofYesNo(reply.getNeedsConfirmation()));
         return RulesEffects.addTo(report, reply, limit);
     }
 }

@@ -15,17 +15,17 @@ import picocli.CommandLine.Command;
 public final class RulesDiffCommand extends RulesFileCommand {
     @Override
     protected ExitCode run() throws Exception {
-        String text = text();
+        String text = readRulesText();
         ApplyRulesReply reply =
-                sendAndWarn(ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
-        String diff = diff(reply, file(), text);
-        Report report = report(reply, text, false);
+                sendAndPrintWarnings(ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
+        String diff = formatDiff(reply, file(), text);
+        Report report = buildReport(reply, text, false);
         if (format() != OutputFormat.TABLE) {
-            report.fact("diff", Cell.of(diff));
+            report.addField("diff", Cell.of(diff));
         } else if (!diff.isEmpty()) {
             out().println(diff + "\n");
         }
-        show(report);
+        printReport(report);
         return ExitCode.DONE;
     }
 }

@@ -17,19 +17,19 @@ final class RulesDraftFile implements AutoCloseable {
     private static final int COMMAND_NOT_FOUND = 127;
 
     private final Path file;
-    private final Consumer<String> messages;
-    private String applied;
+    private final Consumer<String> printer;
+    private String appliedText;
     private boolean isClosed;
     private volatile boolean isEditorRunning;
 
-    RulesDraftFile(String text, Consumer<String> messages) throws IOException {
+    RulesDraftFile(String text, Consumer<String> printer) throws IOException {
         this.file = Files.writeString(Files.createTempFile("quorumgate-rules-", ".yml"), text);
-        this.messages = messages;
-        this.applied = RulesChangeCommand.normalize(text);
+        this.printer = printer;
+        this.appliedText = RulesChangeCommand.normalizeLineEndings(text);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "rules-draft"));
     }
 
-    String file() {
+    String path() {
         return file.toString();
     }
 
@@ -43,40 +43,40 @@ final class RulesDraftFile implements AutoCloseable {
                 .orElse(Files.isExecutable(Path.of("/usr/bin/editor")) ? "editor" : "vi");
         isEditorRunning = true;
         // As in Git, the variable is a shell command, such as "code --wait".
-        int code = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "sh", file())
+        int exitCode = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "sh", path())
                 .inheritIO()
                 .start()
                 .waitFor();
         isEditorRunning = false;
-        if (code == COMMAND_NOT_FOUND) {
+        if (exitCode == COMMAND_NOT_FOUND) {
             throw new CliException(
                     ExitCode.FAILED,
                     "the editor '" + editor + "' was not found; set VISUAL or EDITOR,"
                             + " or edit the output of 'rules get' and pass it to 'rules apply'");
         }
-        if (code != 0) {
+        if (exitCode != 0) {
             throw new CliException(
-                    ExitCode.FAILED, "the editor '" + editor + "' exited with code " + code + "; nothing was changed");
+                    ExitCode.FAILED, "the editor '" + editor + "' exited with code " + exitCode + "; nothing was changed");
         }
     }
 
-    String text() throws IOException {
-        return RulesChangeCommand.normalize(BoundedFileReader.text(file));
+    String readText() throws IOException {
+        return RulesChangeCommand.normalizeLineEndings(BoundedFileReader.readText(file));
     }
 
     synchronized boolean hasChanges() throws IOException {
-        return !text().equals(applied);
+        return !readText().equals(appliedText);
     }
 
     synchronized void markApplied(String text) {
-        applied = text;
+        appliedText = text;
     }
 
     @Override
     public synchronized void close() {
         // The editor can outlive the signal that terminates this process, and save the file later.
         if (!isClosed && (isEditorRunning || !deleteIfUnchanged())) {
-            messages.accept("your edits are saved in " + file
+            printer.accept("your edits are saved in " + file
                     + "\nto continue, run 'rules edit' again, and copy them from that file");
         }
         isClosed = true;

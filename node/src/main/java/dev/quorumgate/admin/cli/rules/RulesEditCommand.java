@@ -26,27 +26,27 @@ import picocli.CommandLine.Option;
         })
 public final class RulesEditCommand extends RulesChangeCommand {
     @Option(names = "--yes", description = "Apply the rules without asking, even if they lock clients out.")
-    private boolean isSure;
+    private boolean assumeYes;
 
     @Override
     protected ExitCode run() throws Exception {
-        GetRulesReply original = currentRules();
-        Optional<Prompt> prompt = isSure ? Optional.empty() : Prompt.ifInteractive(err(), false);
-        try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::say)) {
+        GetRulesReply original = fetchRules();
+        Optional<Prompt> prompt = assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), false);
+        try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::printMessage)) {
             ExitCode code;
             do {
                 draft.edit();
                 if (!draft.hasChanges()) {
-                    say("nothing was changed, because the file was not modified");
+                    printMessage("nothing was changed, because the file was not modified");
                     return ExitCode.DONE;
                 }
-                code = submit(draft, OptionalLong.of(original.getVersion()), prompt);
+                code = submitDraft(draft, OptionalLong.of(original.getVersion()), prompt);
             } while (code != ExitCode.DONE
                     && prompt.isPresent()
                     && prompt.get().confirm("Edit again?", code == ExitCode.USAGE));
             return code;
         } catch (StatusRuntimeException e) {
-            if (ServerErrors.of(e).exitCode() != ExitCode.REFUSED) {
+            if (ServerErrors.toCliException(e).exitCode() != ExitCode.REFUSED) {
                 throw e;
             }
             throw new CliException(ExitCode.REFUSED, "nothing was applied, because someone else has changed the rules");
@@ -57,44 +57,44 @@ public final class RulesEditCommand extends RulesChangeCommand {
      * Validates, confirms and applies the edited rules. A failure that another edit could fix is returned as an exit
      * code; any other failure is thrown.
      */
-    private ExitCode submit(RulesDraftFile draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
-        String text = draft.text();
+    private ExitCode submitDraft(RulesDraftFile draft, OptionalLong version, Optional<Prompt> prompt) throws Exception {
+        String text = draft.readText();
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
         ApplyRulesReply preview;
         try {
-            preview = send(draft.file(), request.setDryRun(true), version);
+            preview = sendRules(draft.path(), request.setDryRun(true), version);
         } catch (CliException e) {
             if (e.exitCode() != ExitCode.USAGE) {
                 throw e;
             }
-            say(String.valueOf(e.getMessage()));
+            printMessage(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
         boolean isApproved = prompt.isPresent()
-                ? confirm(prompt.get(), draft.file(), preview, text)
-                : approveUnattended(preview, text);
+                ? confirmChange(prompt.get(), draft.path(), preview, text)
+                : approveWithoutPrompt(preview, text);
         if (!isApproved) {
-            say("nothing was changed");
+            printMessage("nothing was changed");
             return ExitCode.REFUSED;
         }
-        ApplyRulesReply reply = send(draft.file(), request.setDryRun(false), version);
+        ApplyRulesReply reply = sendRules(draft.path(), request.setDryRun(false), version);
         draft.markApplied(text);
         if (prompt.isPresent()) {
-            showConfirmed(reply, text);
+            printConfirmedResult(reply, text);
         } else {
-            show(report(reply, text, true));
+            printReport(buildReport(reply, text, true));
         }
         return ExitCode.DONE;
     }
 
-    private boolean approveUnattended(ApplyRulesReply preview, String text) {
+    private boolean approveWithoutPrompt(ApplyRulesReply preview, String text) {
         printWarnings(preview);
-        List<String> risks = risks(preview, text);
-        if (isSure || risks.isEmpty()) {
+        List<String> risks = describeRisks(preview, text);
+        if (assumeYes || risks.isEmpty()) {
             return true;
         }
-        show(report(preview, text, false));
-        say("these rules " + String.join(" and ", risks) + "; to confirm, add --yes");
+        printReport(buildReport(preview, text, false));
+        printMessage("these rules " + String.join(" and ", risks) + "; to confirm, add --yes");
         return false;
     }
 }

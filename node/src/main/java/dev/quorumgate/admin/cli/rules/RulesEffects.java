@@ -14,44 +14,44 @@ final class RulesEffects {
      * @param limit the maximum number of groups to list per effect
      */
     static Report addTo(Report report, ApplyRulesReply reply, int limit) {
-        Report.Section rules = report.section("rules")
-                .number("rule")
-                .column("match")
-                .number("groups")
-                .number("max_groups")
-                .number("series")
-                .number("max_series");
+        Report.Section rules = report.addSection("rules")
+                .addNumberColumn("rule")
+                .addColumn("match")
+                .addNumberColumn("groups")
+                .addNumberColumn("max_groups")
+                .addNumberColumn("series")
+                .addNumberColumn("max_series");
         for (int i = 0; i < reply.getRulesCount(); i++) {
             ApplyRulesReply.Match rule = reply.getRules(i);
-            rules.row(
+            rules.addRow(
                     Cell.of(i + 1),
                     Cell.of(rule.getSelector()),
                     Cell.of(rule.getGroups()),
-                    Cell.count(rule.hasMaxGroups() ? rule.getMaxGroups() : -1),
+                    Cell.ofCount(rule.hasMaxGroups() ? rule.getMaxGroups() : -1),
                     Cell.of(rule.getSeries()),
-                    Cell.count(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
+                    Cell.ofCount(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
         }
-        Report.Section schedules = report.section("schedules").number("rule").column("next_run");
+        Report.Section schedules = report.addSection("schedules").addNumberColumn("rule").addColumn("next_run");
         for (int i = 0; i < reply.getRulesCount(); i++) {
             for (String time : reply.getRules(i).getNextRunsList()) {
-                schedules.row(Cell.of(i + 1), Cell.of(time));
+                schedules.addRow(Cell.of(i + 1), Cell.of(time));
             }
         }
         Report.Section effects =
-                report.section("effects").column("effect").number("groups").column("meaning");
-        Report.Section groups = report.section("groups").column("effect").column("group");
+                report.addSection("effects").addColumn("effect").addNumberColumn("groups").addColumn("meaning");
+        Report.Section groups = report.addSection("groups").addColumn("effect").addColumn("group");
         for (ApplyRulesReply.Effect effect : reply.getEffectsList()) {
             if (effect.getGroups() > 0) {
-                effects.row(Cell.of(effect.getKind()), Cell.of(effect.getGroups()), Cell.of(meaning(effect.getKind())));
+                effects.addRow(Cell.of(effect.getKind()), Cell.of(effect.getGroups()), Cell.of(describeEffect(effect.getKind())));
             }
             effect.getFirstGroupsList().stream()
                     .limit(Math.max(0, limit))
-                    .forEach(group -> groups.row(Cell.of(effect.getKind()), Cell.of(group)));
+                    .forEach(group -> groups.addRow(Cell.of(effect.getKind()), Cell.of(group)));
         }
         return report;
     }
 
-    private static String meaning(String effect) {
+    private static String describeEffect(String effect) {
         return switch (effect) {
             case "expires" -> "the metrics are removed immediately; the trash keeps as many as fit";
             case "loses_push_time" -> "push_time_seconds is removed immediately, which ends alerts on it";

@@ -24,7 +24,7 @@ abstract class RulesFileCommand extends RulesChangeCommand {
             paramLabel = "N",
             description =
                     "Reject the file if the rules have changed since this version, which 'rules get -o json' shows.")
-    private @Nullable Long ifVersion;
+    private @Nullable Long expectedVersion;
 
     final String file() {
         return file;
@@ -34,26 +34,26 @@ abstract class RulesFileCommand extends RulesChangeCommand {
         return Set.of("-", "/dev/stdin", "/dev/fd/0").contains(file);
     }
 
-    final String text() throws IOException {
+    final String readRulesText() throws IOException {
         if (!readsStdin() && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return normalize(
-                readsStdin() ? BoundedFileReader.text("stdin", System.in) : BoundedFileReader.text(Path.of(file)));
+        return normalizeLineEndings(
+                readsStdin() ? BoundedFileReader.readText("stdin", System.in) : BoundedFileReader.readText(Path.of(file)));
     }
 
-    final OptionalLong ifVersion() {
-        if (ifVersion != null && ifVersion < 0) {
+    final OptionalLong expectedVersion() {
+        if (expectedVersion != null && expectedVersion < 0) {
             throw new CliException(ExitCode.USAGE, "--if-version must be 0 or more");
         }
-        return ifVersion == null ? OptionalLong.empty() : OptionalLong.of(ifVersion);
+        return expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     }
 
-    final ApplyRulesReply sendAndWarn(ApplyRulesRequest.Builder request) throws Exception {
-        ApplyRulesReply reply = send(file, request, ifVersion());
+    final ApplyRulesReply sendAndPrintWarnings(ApplyRulesRequest.Builder request) throws Exception {
+        ApplyRulesReply reply = sendRules(file, request, expectedVersion());
         printWarnings(reply);
         if (request.getDryRun() && reply.getNeedsConfirmation()) {
-            say("warning: these rules lock clients out, so 'rules apply' needs --yes");
+            printMessage("warning: these rules lock clients out, so 'rules apply' needs --yes");
         }
         return reply;
     }

@@ -19,7 +19,7 @@ public final class RulesGetCommand extends OnlineCommand {
         if (format() == OutputFormat.TABLE) {
             out().print(reply.getText()); // valid YAML has no terminal escape codes
         } else {
-            show(new Report().fact("version", Cell.of(reply.getVersion())).fact("text", Cell.of(reply.getText())));
+            printReport(new Report().addField("version", Cell.of(reply.getVersion())).addField("text", Cell.of(reply.getText())));
         }
         return ExitCode.DONE;
     }

@@ -52,41 +52,41 @@ public final class AlarmClearCommand extends OnlineCommand {
                 .stub()
                 .clearAlarms(ClearAlarmsRequest.newBuilder()
                         .setMember(name)
-                        .setKind(kind())
+                        .setKind(parseKind())
                         .setDryRun(isDryRun)
                         .build());
-        Report report = new Report().fact("dry_run", Cell.yesOrNo(isDryRun));
-        Report.Section alarms = report.section("alarms")
-                .column("member")
-                .column("kind")
-                .column("cleared")
-                .column("detail");
-        reply.getClearedList().forEach(alarm -> row(alarms, alarm, true));
-        reply.getRemainingList().forEach(alarm -> row(alarms, alarm, false));
-        show(report);
+        Report report = new Report().addField("dry_run", Cell.ofYesNo(isDryRun));
+        Report.Section alarms = report.addSection("alarms")
+                .addColumn("member")
+                .addColumn("kind")
+                .addColumn("cleared")
+                .addColumn("detail");
+        reply.getClearedList().forEach(alarm -> addAlarmRow(alarms, alarm, true));
+        reply.getRemainingList().forEach(alarm -> addAlarmRow(alarms, alarm, false));
+        printReport(report);
         if (reply.getRemainingCount() > 0) {
-            say("the cause of " + reply.getRemainingCount() + " of the alarms still exists");
+            printMessage("the cause of " + reply.getRemainingCount() + " of the alarms still exists");
         }
         return reply.getRemainingCount() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
     }
 
-    private static void row(Report.Section alarms, Alarm alarm, boolean isCleared) {
-        alarms.row(
+    private static void addAlarmRow(Report.Section alarms, Alarm alarm, boolean isCleared) {
+        alarms.addRow(
                 Cell.of(alarm.getMember()),
                 Cell.of(alarm.getKind().name()),
-                Cell.yesOrNo(isCleared).in(isCleared ? CellStyle.GOOD : CellStyle.BAD),
+                Cell.ofYesNo(isCleared).withStyle(isCleared ? CellStyle.GOOD : CellStyle.BAD),
                 Cell.of(alarm.getDetail()));
     }
 
-    private AlarmKind kind() {
+    private AlarmKind parseKind() {
         if (kind.isEmpty()) {
             return AlarmKind.ALARM_KIND_UNSPECIFIED;
         }
         return Arrays.stream(AlarmKind.values())
-                .filter(each -> each != AlarmKind.UNRECOGNIZED
-                        && each != AlarmKind.ALARM_KIND_UNSPECIFIED
-                        && each.name().equals(kind.toUpperCase(Locale.ROOT)))
+                .filter(candidate -> candidate != AlarmKind.UNRECOGNIZED
+                        && candidate != AlarmKind.ALARM_KIND_UNSPECIFIED
+                        && candidate.name().equals(kind.toUpperCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> usage("KIND: expected " + KINDS + ", got '" + kind + "'"));
+                .orElseThrow(() -> usageError("KIND: expected " + KINDS + ", got '" + kind + "'"));
     }
 }

@@ -19,21 +19,21 @@ public final class AlarmListCommand extends OnlineCommand {
     protected ExitCode run(Endpoints endpoints) {
         ListAlarmsReply reply = endpoints.stub().listAlarms(ListAlarmsRequest.getDefaultInstance());
         Report report = new Report();
-        Report.Section alarms = report.section("alarms")
-                .column("member")
-                .column("kind")
-                .column("since")
-                .column("detail");
+        Report.Section alarms = report.addSection("alarms")
+                .addColumn("member")
+                .addColumn("kind")
+                .addColumn("since")
+                .addColumn("detail");
         for (Alarm alarm : reply.getAlarmsList()) {
-            alarms.row(
+            alarms.addRow(
                     Cell.of(alarm.getMember()),
-                    Cell.of(alarm.getKind().name()).in(CellStyle.BAD),
-                    CliMessages.time(alarm.getSinceNanos()),
+                    Cell.of(alarm.getKind().name()).withStyle(CellStyle.BAD),
+                    CliMessages.timeCell(alarm.getSinceNanos()),
                     Cell.of(alarm.getDetail()));
         }
-        show(report);
+        printReport(report);
         if (reply.getSilentCount() > 0) {
-            say("could not be queried: " + String.join(", ", reply.getSilentList()));
+            printMessage("could not be queried: " + String.join(", ", reply.getSilentList()));
         }
         return ExitCode.DONE;
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
                     + " or an alarm is active; 5 if the cluster cannot accept writes."
         })
 public final class HealthCommand extends OnlineCommand {
-    private static final long PAUSE_MILLIS = 500;
+    private static final long RETRY_DELAY_MILLIS = 500;
 
     @Option(
             names = "--wait",
@@ -45,27 +45,27 @@ public final class HealthCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
-        long end = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
+        long deadline = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         while (true) {
-            boolean isLast = System.nanoTime() - end >= 0;
+            boolean isLastAttempt = System.nanoTime() - deadline >= 0;
             try {
                 HealthReply reply = endpoints.stub(timeout()).health(HealthRequest.getDefaultInstance());
-                ExitCode code = codeOf(reply);
-                if (isLast || code == ExitCode.DONE) {
-                    show(reply, code);
+                ExitCode code = toExitCode(reply);
+                if (isLastAttempt || code == ExitCode.DONE) {
+                    printHealth(reply, code);
                     return code;
                 }
             } catch (CliException | StatusRuntimeException e) {
-                if (isLast) {
+                if (isLastAttempt) {
                     throw e;
                 }
-                endpoints.startOver();
+                endpoints.resetConnection();
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         }
     }
 
-    private static ExitCode codeOf(HealthReply reply) {
+    private static ExitCode toExitCode(HealthReply reply) {
         return reply.getMembersList().stream()
                         .allMatch(member ->
                                 member.getReached() && member.getProblem().isEmpty())
@@ -73,27 +73,27 @@ public final class HealthCommand extends OnlineCommand {
                 : ExitCode.DEGRADED;
     }
 
-    private void show(HealthReply reply, ExitCode code) {
+    private void printHealth(HealthReply reply, ExitCode code) {
         boolean isHealthy = code == ExitCode.DONE;
         Report report = new Report()
-                .fact(
+                .addField(
                         "healthy",
                         Cell.of(isHealthy, isHealthy ? "yes" : "degraded")
-                                .in(isHealthy ? CellStyle.GOOD : CellStyle.WARNING))
-                .fact("index", Cell.of(reply.getIndex()))
-                .fact("commit_millis", "commit time", Cell.millis(reply.getCommitMillis()));
-        Report.Section members = report.section("members")
-                .column("name")
-                .column("reached")
-                .number("millis", "TIME")
-                .column("problem");
+                                .withStyle(isHealthy ? CellStyle.GOOD : CellStyle.WARNING))
+                .addField("index", Cell.of(reply.getIndex()))
+                .addField("commit_millis", "commit time", Cell.ofMillis(reply.getCommitMillis()));
+        Report.Section members = report.addSection("members")
+                .addColumn("name")
+                .addColumn("reached")
+                .addNumberColumn("millis", "TIME")
+                .addColumn("problem");
         for (HealthReply.Member member : reply.getMembersList()) {
-            members.row(
+            members.addRow(
                     Cell.of(member.getName()),
-                    Cell.yesOrNo(member.getReached()).in(member.getReached() ? CellStyle.GOOD : CellStyle.BAD),
-                    Cell.millis(member.getMillis()),
+                    Cell.ofYesNo(member.getReached()).withStyle(member.getReached() ? CellStyle.GOOD : CellStyle.BAD),
+                    Cell.ofMillis(member.getMillis()),
                     Cell.of(member.getProblem()));
         }
-        show(report);
+        printReport(report);
     }
 }

@@ -27,56 +27,56 @@ public final class StatusCommand extends OnlineCommand {
         StatusReply reply = endpoints.stub().status(StatusRequest.getDefaultInstance());
         boolean isHealthy = isHealthy(reply);
         Report report = new Report()
-                .fact("cluster_id", Cell.of(reply.getClusterId()))
-                .fact(
+                .addField("cluster_id", Cell.of(reply.getClusterId()))
+                .addField(
                         "healthy",
-                        Cell.of(isHealthy, isHealthy ? "yes" : "no: " + problems(reply))
-                                .in(isHealthy ? CellStyle.GOOD : CellStyle.BAD))
-                .fact("quorum", CliMessages.quorum(reply.getQuorum()))
-                .fact(
+                        Cell.of(isHealthy, isHealthy ? "yes" : "no: " + describeProblems(reply))
+                                .withStyle(isHealthy ? CellStyle.GOOD : CellStyle.BAD))
+                .addField("quorum", CliMessages.quorumCell(reply.getQuorum()))
+                .addField(
                         "leader",
                         reply.getLeader().isEmpty()
-                                ? Cell.of("", "none confirmed by a quorum").in(CellStyle.BAD)
+                                ? Cell.of("", "none confirmed by a quorum").withStyle(CellStyle.BAD)
                                 : Cell.of(reply.getLeader()))
-                .fact("term", Cell.of(reply.getTerm()))
-                .fact("answered_by", Cell.of(reply.getAnsweredBy()));
+                .addField("term", Cell.of(reply.getTerm()))
+                .addField("answered_by", Cell.of(reply.getAnsweredBy()));
         if (!reply.getPushesRefusedBecause().isEmpty()) {
-            report.fact(
+            report.addField(
                     "pushes_refused_because",
                     "pushes are refused",
-                    Cell.of(reply.getPushesRefusedBecause()).in(CellStyle.BAD));
+                    Cell.of(reply.getPushesRefusedBecause()).withStyle(CellStyle.BAD));
         }
-        Report.Section members = report.section("members")
-                .column("name")
-                .column("role")
-                .column("version")
-                .number("last_contact_millis", "CONTACT")
-                .number("applied_index", "APPLIED")
-                .number("lag_entries", "LAG")
-                .number("disk_free_bytes", "DISK FREE")
-                .number("groups")
-                .number("series")
-                .column("alarms")
-                .column("problem");
-        reply.getMembersList().forEach(row -> add(members, row));
-        show(report);
+        Report.Section members = report.addSection("members")
+                .addColumn("name")
+                .addColumn("role")
+                .addColumn("version")
+                .addNumberColumn("last_contact_millis", "CONTACT")
+                .addNumberColumn("applied_index", "APPLIED")
+                .addNumberColumn("lag_entries", "LAG")
+                .addNumberColumn("disk_free_bytes", "DISK FREE")
+                .addNumberColumn("groups")
+                .addNumberColumn("series")
+                .addColumn("alarms")
+                .addColumn("problem");
+        reply.getMembersList().forEach(row -> addMemberRow(members, row));
+        printReport(report);
         return ExitCode.DONE;
     }
 
     private static boolean isHealthy(StatusReply reply) {
-        return problems(reply).isEmpty();
+        return describeProblems(reply).isEmpty();
     }
 
-    private static String problems(StatusReply reply) {
+    private static String describeProblems(StatusReply reply) {
         String refusal = reply.getPushesRefusedBecause();
-        boolean lacksMajority = !CliMessages.model(reply.getQuorum()).hasMajority();
-        return CliMessages.joined(
+        boolean lacksQuorum = !CliMessages.fromProto(reply.getQuorum()).hasQuorum();
+        return CliMessages.joinNonEmpty(
                 "; ",
                 refusal,
                 reply.getQuorum().getVoters() == 0 ? "this node is not in a cluster yet" : "",
-                lacksMajority && !refusal.startsWith(ClusterView.NO_MAJORITY) ? ClusterView.NO_MAJORITY : "",
-                ClusterCheck.severalLeaders(reply).orElse(""),
-                ClusterCheck.missingVotes(reply).orElse(""),
+                lacksQuorum && !refusal.startsWith(ClusterView.NO_MAJORITY) ? ClusterView.NO_MAJORITY : "",
+                ClusterCheck.multipleLeadersError(reply).orElse(""),
+                ClusterCheck.tooFewVotersError(reply).orElse(""),
                 reply.getMembersList().stream()
                         .filter(row -> row.getReport().getRole() == Role.SILENT)
                         .map(row -> row.getReport().getMember().getName() + " does not respond")
@@ -87,31 +87,31 @@ public final class StatusCommand extends OnlineCommand {
                         .collect(Collectors.joining("; ")));
     }
 
-    private static void add(Report.Section members, StatusReply.Row row) {
+    private static void addMemberRow(Report.Section members, StatusReply.Row row) {
         NodeReport report = row.getReport();
-        boolean isTold = !report.getVersion().isEmpty();
-        boolean isSilent = report.getRole() == Role.SILENT;
+        boolean hasReport = !report.getVersion().isEmpty();
+        boolean isUnreachable = report.getRole() == Role.SILENT;
         List<String> alarms = report.getAlarmsList().stream()
                 .map(Alarm::getKind)
                 .map(Enum::name)
                 .toList();
-        members.row(
+        members.addRow(
                 Cell.of(report.getMember().getName()),
                 Cell.of(
-                                CliMessages.word(report.getRole()),
-                                CliMessages.word(report.getRole()).replace('_', '-')
+                                CliMessages.lowerCaseName(report.getRole()),
+                                CliMessages.lowerCaseName(report.getRole()).replace('_', '-')
                                         + (report.getDrained() ? ", drained" : ""))
-                        .in(isSilent ? CellStyle.BAD : CellStyle.PLAIN),
-                isTold ? Cell.of(report.getVersion()) : Cell.nothing(),
-                Cell.millis(row.getLastContactMillis()),
-                Cell.count(isTold ? report.getAppliedIndex() : -1),
-                Cell.count(row.getLagEntries()),
-                Cell.bytes(isTold ? report.getDiskFreeBytes() : -1),
-                Cell.count(isTold ? report.getGroups() : -1),
-                Cell.count(isTold ? report.getSeries() : -1),
+                        .withStyle(isUnreachable ? CellStyle.BAD : CellStyle.PLAIN),
+                hasReport ? Cell.of(report.getVersion()) : Cell.empty(),
+                Cell.ofMillis(row.getLastContactMillis()),
+                Cell.ofCount(hasReport ? report.getAppliedIndex() : -1),
+                Cell.ofCount(row.getLagEntries()),
+                Cell.ofBytes(hasReport ? report.getDiskFreeBytes() : -1),
+                Cell.ofCount(hasReport ? report.getGroups() : -1),
+                Cell.ofCount(hasReport ? report.getSeries() : -1),
                 alarms.isEmpty()
                         ? Cell.of(alarms, "-")
-                        : Cell.of(alarms, String.join(",", alarms)).in(CellStyle.BAD),
-                Cell.of(isTold ? report.getUnreadyBecause() : row.getSilentBecause()));
+                        : Cell.of(alarms, String.join(",", alarms)).withStyle(CellStyle.BAD),
+                Cell.of(hasReport ? report.getUnreadyBecause() : row.getSilentBecause()));
     }
 }

@@ -26,48 +26,48 @@ public final class VerifyCommand extends OnlineCommand {
             paramLabel = "N",
             defaultValue = "10",
             description = "Maximum number of differing groups to list. Default: ${DEFAULT-VALUE}.")
-    private int differences;
+    private int differencesMax;
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
-        if (differences < 1) {
-            throw usage("--differences: expected a number of at least 1, got " + differences);
+        if (differencesMax < 1) {
+            throw usageError("--differences: expected a number of at least 1, got " + differencesMax);
         }
         VerifyReply reply = endpoints
                 .stub()
                 .verify(VerifyRequest.newBuilder()
-                        .setDifferencesMax(differences)
+                        .setDifferencesMax(differencesMax)
                         .build());
-        show(report(reply));
+        printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
-            say("replace the member that differs from the majority: quorumgate member replace");
+            printMessage("replace the member that differs from the majority: quorumgate member replace");
         }
         return reply.getEqual() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    private static Report report(VerifyReply reply) {
+    private static Report buildReport(VerifyReply reply) {
         Report report = new Report()
-                .fact("index", Cell.of(reply.getIndex()))
-                .fact("equal", Cell.yesOrNo(reply.getEqual()).in(reply.getEqual() ? CellStyle.GOOD : CellStyle.BAD));
-        Report.Section members = report.section("members")
-                .column("name")
-                .column("state_hash")
-                .number("groups")
-                .column("problem");
+                .addField("index", Cell.of(reply.getIndex()))
+                .addField("equal", Cell.ofYesNo(reply.getEqual()).withStyle(reply.getEqual() ? CellStyle.GOOD : CellStyle.BAD));
+        Report.Section members = report.addSection("members")
+                .addColumn("name")
+                .addColumn("state_hash")
+                .addNumberColumn("groups")
+                .addColumn("problem");
         for (VerifyReply.Member member : reply.getMembersList()) {
             boolean isCompared = member.getProblem().isEmpty();
-            members.row(
+            members.addRow(
                     Cell.of(member.getName()),
-                    isCompared ? Cell.hash(member.getStateHash()) : Cell.nothing(),
-                    Cell.count(isCompared ? member.getGroups() : -1),
+                    isCompared ? Cell.ofHash(member.getStateHash()) : Cell.empty(),
+                    Cell.ofCount(isCompared ? member.getGroups() : -1),
                     Cell.of(member.getProblem()));
         }
-        Report.Section differences = report.section("differences").column("group");
-        reply.getMembersList().forEach(member -> differences.column(member.getName(), member.getName()));
-        for (VerifyReply.Difference each : reply.getDifferencesList()) {
-            List<Cell> row = new ArrayList<>(List.of(Cell.of(each.getGroup())));
-            each.getHashesList().forEach(hash -> row.add(hash == 0 ? Cell.nothing() : Cell.hash(hash)));
-            differences.row(row.toArray(Cell[]::new));
+        Report.Section differences = report.addSection("differences").addColumn("group");
+        reply.getMembersList().forEach(member -> differences.addColumn(member.getName(), member.getName()));
+        for (VerifyReply.Difference difference : reply.getDifferencesList()) {
+            List<Cell> row = new ArrayList<>(List.of(Cell.of(difference.getGroup())));
+            difference.getHashesList().forEach(hash -> row.add(hash == 0 ? Cell.empty() : Cell.ofHash(hash)));
+            differences.addRow(row.toArray(Cell[]::new));
         }
         return report;
     }

@@ -23,14 +23,14 @@ public final class VersionCommand extends CliCommand {
         if (isShort) {
             out().println(build.version());
         } else if (format() == OutputFormat.TABLE) {
-            out().print(build.text());
+            out().print(build.formatVersionOutput());
         } else {
-            show(new Report()
-                    .fact("version", Cell.of(build.version()))
-                    .fact("branch", Cell.of(build.branch()))
-                    .fact("revision", Cell.of(build.revision()))
-                    .fact("java_version", Cell.of(build.javaVersion()))
-                    .fact("platform", Cell.of(build.operatingSystem() + "/" + build.architecture())));
+            printReport(new Report()
+                    .addField("version", Cell.of(build.version()))
+                    .addField("branch", Cell.of(build.branch()))
+                    .addField("revision", Cell.of(build.revision()))
+                    .addField("java_version", Cell.of(build.javaVersion()))
+                    .addField("platform", Cell.of(build.operatingSystem() + "/" + build.architecture())));
         }
         return ExitCode.DONE;
     }

@@ -20,29 +20,29 @@ import java.util.stream.Stream;
 
 /** A certificate authority (CA), stored in a directory as {@code ca.crt} and {@code ca.key}. */
 final class CertificateAuthority {
-    static final String KEY = "ca.key";
-    static final int DAYS = 3650;
+    static final String KEY_FILE = "ca.key";
+    static final int VALIDITY_DAYS = 3650;
 
     private final Path directory;
-    private final List<X509Certificate> trusted;
+    private final List<X509Certificate> trustedCerts;
     private final X509Certificate certificate;
     private final PrivateKey key;
 
     private CertificateAuthority(
-            Path directory, List<X509Certificate> trusted, X509Certificate certificate, PrivateKey key) {
+            Path directory, List<X509Certificate> trustedCerts, X509Certificate certificate, PrivateKey key) {
         this.directory = directory;
-        this.trusted = trusted;
+        this.trustedCerts = trustedCerts;
         this.certificate = certificate;
         this.key = key;
     }
 
     /** Returns whether the directory contains a CA certificate or a CA key. */
     static boolean existsIn(Path directory) {
-        return Stream.of(PemFiles.CA_CERTS, KEY)
+        return Stream.of(PemFiles.CA_CERTS, KEY_FILE)
                 .anyMatch(name -> Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
-    static void requireIn(Path directory) {
+    static void requireExistsIn(Path directory) {
         if (Files.isDirectory(directory) && !Files.isExecutable(directory)) {
             throw new CliException(ExitCode.FAILED, "no permission to read the directory '" + directory + "'");
         }
@@ -54,25 +54,25 @@ final class CertificateAuthority {
         }
     }
 
-    static CertificateAuthority create(Path directory, Instant end) throws IOException, GeneralSecurityException {
-        KeyPair keys = CertificateBuilder.newKeys();
-        X509Certificate certificate = CertificateBuilder.ca(keys, end);
-        PemOutput.createKey(directory.resolve(KEY), keys.getPrivate());
-        PemOutput.writeCertificates(directory.resolve(PemFiles.CA_CERTS), List.of(certificate));
+    static CertificateAuthority create(Path directory, Instant notAfter) throws IOException, GeneralSecurityException {
+        KeyPair keys = CertificateBuilder.generateKeyPair();
+        X509Certificate certificate = CertificateBuilder.buildCa(keys, notAfter);
+        PemFileWriter.createKeyFile(directory.resolve(KEY_FILE), keys.getPrivate());
+        PemFileWriter.writeCertificates(directory.resolve(PemFiles.CA_CERTS), List.of(certificate));
         return open(directory);
     }
 
     static CertificateAuthority open(Path directory) throws IOException {
-        requireIn(directory);
+        requireExistsIn(directory);
         Path file = directory.resolve(PemFiles.CA_CERTS);
-        List<X509Certificate> trusted = PemFiles.certificates(file);
-        PrivateKey key = PemFiles.privateKey(directory.resolve(KEY));
-        X509Certificate own = trusted.stream()
-                .filter(each -> each.getBasicConstraints() >= 0 && Credentials.belongTogether(each, key))
+        List<X509Certificate> trustedCerts = PemFiles.readCertificates(file);
+        PrivateKey key = PemFiles.readPrivateKey(directory.resolve(KEY_FILE));
+        X509Certificate caCert = trustedCerts.stream()
+                .filter(each -> each.getBasicConstraints() >= 0 && Credentials.isMatchingKey(each, key))
                 .findFirst()
                 .orElseThrow(() ->
-                        new IOException("'" + directory.resolve(KEY) + "' is not the key of a CA in '" + file + "'"));
-        return new CertificateAuthority(directory, trusted, own, key);
+                        new IOException("'" + directory.resolve(KEY_FILE) + "' is not the key of a CA in '" + file + "'"));
+        return new CertificateAuthority(directory, trustedCerts, caCert, key);
     }
 
     X509Certificate certificate() {
@@ -80,36 +80,36 @@ final class CertificateAuthority {
     }
 
     /** Returns all certificates in {@code ca.crt}. The file contains two CAs during a CA rotation. */
-    List<X509Certificate> trusted() {
-        return trusted;
+    List<X509Certificate> trustedCerts() {
+        return trustedCerts;
     }
 
-    Instant end() {
+    Instant notAfter() {
         return certificate.getNotAfter().toInstant();
     }
 
     /** Renews the CA certificate with the same name and key. Never shortens the validity period. */
-    CertificateAuthority extendTo(Instant end) throws IOException, GeneralSecurityException {
+    CertificateAuthority extendValidity(Instant notAfter) throws IOException, GeneralSecurityException {
         if (!hasSigned(certificate)) {
             throw new CliException(
                     ExitCode.REFUSED, "only its issuer can renew this CA: " + certificate.getIssuerX500Principal());
         }
-        List<X509Certificate> all = new ArrayList<>(trusted);
-        all.set(
-                all.indexOf(certificate),
-                CertificateBuilder.extended(certificate, key, end.isAfter(end()) ? end : end()));
-        PemOutput.writeCertificates(directory.resolve(PemFiles.CA_CERTS), all);
+        List<X509Certificate> certificates = new ArrayList<>(trustedCerts);
+        certificates.set(
+                certificates.indexOf(certificate),
+                CertificateBuilder.renewCa(certificate, key, notAfter.isAfter(notAfter()) ? notAfter : notAfter()));
+        PemFileWriter.writeCertificates(directory.resolve(PemFiles.CA_CERTS), certificates);
         return open(directory);
     }
 
     /** Issues a certificate that expires no later than the CA, so that certificate expiry alerts also cover the CA. */
-    X509Certificate sign(CertificateSubject subject, PublicKey subjectKey, Instant end)
+    X509Certificate sign(CertificateSubject subject, PublicKey subjectKey, Instant notAfter)
             throws IOException, GeneralSecurityException {
-        if (end().isBefore(Instant.now())) {
+        if (notAfter().isBefore(Instant.now())) {
             throw new CliException(
-                    ExitCode.REFUSED, "the CA expired on " + end() + "; run 'quorumgate tls renew --authority'");
+                    ExitCode.REFUSED, "the CA expired on " + notAfter() + "; run 'quorumgate tls renew --authority'");
         }
-        return CertificateBuilder.leaf(subject, subjectKey, end.isBefore(end()) ? end : end(), certificate, key);
+        return CertificateBuilder.buildLeaf(subject, subjectKey, notAfter.isBefore(notAfter()) ? notAfter : notAfter(), certificate, key);
     }
 
     boolean hasSigned(X509Certificate other) {

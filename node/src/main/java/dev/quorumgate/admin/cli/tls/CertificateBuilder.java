@@ -47,7 +47,7 @@ final class CertificateBuilder {
 
     private CertificateBuilder() {}
 
-    static KeyPair newKeys() throws GeneralSecurityException {
+    static KeyPair generateKeyPair() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         return generator.generateKeyPair();
@@ -57,10 +57,10 @@ final class CertificateBuilder {
      * Creates a self-signed CA certificate. The name has a random suffix, so that error messages show which CA signed a
      * certificate.
      */
-    static X509Certificate ca(KeyPair keys, Instant end) throws IOException, GeneralSecurityException {
-        X500Name name = commonName("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+    static X509Certificate buildCa(KeyPair keys, Instant notAfter) throws IOException, GeneralSecurityException {
+        X500Name name = toX500Name("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         return sign(
-                begin(name, name, keys.getPublic(), end)
+                newBuilder(name, name, keys.getPublic(), notAfter)
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
                         .addExtension(
@@ -71,24 +71,24 @@ final class CertificateBuilder {
     }
 
     /** Reissues a CA certificate with a new expiry time. The old and new certificates verify the same signatures. */
-    static X509Certificate extended(X509Certificate ca, PrivateKey key, Instant end)
+    static X509Certificate renewCa(X509Certificate ca, PrivateKey key, Instant notAfter)
             throws IOException, GeneralSecurityException {
         X509CertificateHolder old = new JcaX509CertificateHolder(ca);
-        X509v3CertificateBuilder builder = begin(old.getSubject(), old.getSubject(), ca.getPublicKey(), end);
+        X509v3CertificateBuilder builder = newBuilder(old.getSubject(), old.getSubject(), ca.getPublicKey(), notAfter);
         for (var id : old.getExtensions().getExtensionOIDs()) {
             builder.addExtension(old.getExtension(id));
         }
         return sign(builder, key);
     }
 
-    static X509Certificate leaf(
-            CertificateSubject subject, PublicKey key, Instant end, X509Certificate ca, PrivateKey caKey)
+    static X509Certificate buildLeaf(
+            CertificateSubject subject, PublicKey key, Instant notAfter, X509Certificate ca, PrivateKey caKey)
             throws IOException, GeneralSecurityException {
         X509CertificateHolder issuer = new JcaX509CertificateHolder(ca);
         KeyPurposeId[] usages = subject.role() == CertificateRole.NODE
                 ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
                 : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
-        X509v3CertificateBuilder builder = begin(issuer.getSubject(), commonName(subject.name()), key, end)
+        X509v3CertificateBuilder builder = newBuilder(issuer.getSubject(), toX500Name(subject.name()), key, notAfter)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                 .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages));
@@ -98,7 +98,7 @@ final class CertificateBuilder {
                     Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(issuerId.getKeyIdentifier()));
         }
         GeneralName[] names = subject.alternativeNames().stream()
-                .map(CertificateBuilder::alternativeName)
+                .map(CertificateBuilder::toGeneralName)
                 .toArray(GeneralName[]::new);
         if (names.length > 0) {
             builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
@@ -106,8 +106,8 @@ final class CertificateBuilder {
         return sign(builder, caKey);
     }
 
-    private static GeneralName alternativeName(String name) {
-        if (CertificateSubject.isAddress(name)) {
+    private static GeneralName toGeneralName(String name) {
+        if (CertificateSubject.isIpAddress(name)) {
             return new GeneralName(GeneralName.iPAddress, name);
         }
         return new GeneralName(name.contains("@") ? GeneralName.rfc822Name : GeneralName.dNSName, name);
@@ -117,16 +117,16 @@ final class CertificateBuilder {
      * Builds an X.500 name, truncating the common name if it is too long. Clients verify the host name against the
      * subject alternative names instead.
      */
-    private static X500Name commonName(String name) {
+    private static X500Name toX500Name(String name) {
         return new X500NameBuilder()
                 .addRDN(BCStyle.CN, name.substring(0, Math.min(name.length(), CertificateSubject.COMMON_NAME_MAX)))
                 .build();
     }
 
-    private static X509v3CertificateBuilder begin(X500Name issuer, X500Name subject, PublicKey key, Instant end) {
+    private static X509v3CertificateBuilder newBuilder(X500Name issuer, X500Name subject, PublicKey key, Instant notAfter) {
         BigInteger serial = new BigInteger(127, RANDOM).add(BigInteger.ONE);
         return new JcaX509v3CertificateBuilder(
-                issuer, serial, Date.from(Instant.now().minus(BACKDATING)), Date.from(end), subject, key);
+                issuer, serial, Date.from(Instant.now().minus(BACKDATING)), Date.from(notAfter), subject, key);
     }
 
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key) throws CertificateException {

@@ -11,17 +11,17 @@ enum CertificateRole {
     NODE,
     OPERATOR;
 
-    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    private static final String SERVER_AUTH_OID = "1.3.6.1.5.5.7.3.1";
 
     static CertificateRole of(X509Certificate certificate) throws CertificateParsingException {
         if (certificate.getBasicConstraints() >= 0) {
             return AUTHORITY;
         }
         List<String> usages = certificate.getExtendedKeyUsage();
-        return usages == null || usages.contains(SERVER_AUTH) ? NODE : OPERATOR;
+        return usages == null || usages.contains(SERVER_AUTH_OID) ? NODE : OPERATOR;
     }
 
-    String word() {
+    String displayName() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

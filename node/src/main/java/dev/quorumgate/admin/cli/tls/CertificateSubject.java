@@ -21,11 +21,11 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
     /** The maximum length of a common name, according to RFC 5280. */
     static final int COMMON_NAME_MAX = 64;
 
-    private static final int HOST_MAX = 253;
-    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+    private static final int HOST_LENGTH_MAX = 253;
+    private static final String DNS_LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
 
     /** Matches a host name. A name of only digits and dots is excluded, because it is a mistyped IP address. */
-    private static final Pattern HOST = Pattern.compile("(?![0-9.]+$)" + LABEL + "(\\." + LABEL + ")*");
+    private static final Pattern HOST = Pattern.compile("(?![0-9.]+$)" + DNS_LABEL + "(\\." + DNS_LABEL + ")*");
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]+");
     private static final Pattern OPERATOR = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*(@[A-Za-z0-9.-]+)?");
@@ -34,31 +34,31 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
      * The alternative names in every node certificate. The bundled load balancer configurations verify
      * {@code quorumgate}, because nginx uses one name for all upstream servers.
      */
-    private static final List<String> OF_EVERY_NODE = List.of("quorumgate", "localhost", "127.0.0.1", "::1");
+    private static final List<String> DEFAULT_NODE_NAMES = List.of("quorumgate", "localhost", "127.0.0.1", "::1");
 
     CertificateSubject {
-        if (name.equalsIgnoreCase(PemFiles.CA_CERTS) || name.equalsIgnoreCase(CertificateAuthority.KEY)) {
+        if (name.equalsIgnoreCase(PemFiles.CA_CERTS) || name.equalsIgnoreCase(CertificateAuthority.KEY_FILE)) {
             throw new CliException(ExitCode.USAGE, "'" + name + "' is reserved for a CA file; use another name");
         }
         alternativeNames = alternativeNames.stream()
-                .map(AlternativeNames::canonical)
+                .map(AlternativeNames::normalize)
                 .distinct()
                 .toList();
     }
 
-    static CertificateSubject node(String host, List<String> furtherNames) {
-        require(isHost(host) || isAddress(host), host);
-        furtherNames.forEach(each -> require(isHost(each.replaceFirst("^\\*\\.", "")) || isAddress(each), each));
+    static CertificateSubject forNode(String host, List<String> extraNames) {
+        requireValidHost(isHostName(host) || isIpAddress(host), host);
+        extraNames.forEach(each -> requireValidHost(isHostName(each.replaceFirst("^\\*\\.", "")) || isIpAddress(each), each));
         return new CertificateSubject(CertificateRole.NODE, host, List.of(host))
-                .with(furtherNames)
-                .with(OF_EVERY_NODE);
+                .withAlternativeNames(extraNames)
+                .withAlternativeNames(DEFAULT_NODE_NAMES);
     }
 
     /**
      * Returns the subject for an operator. If possible, the name is also added as an alternative name, because
      * {@code client_allowed_sans} ignores the common name.
      */
-    static CertificateSubject operator(String name) {
+    static CertificateSubject forOperator(String name) {
         if (name.length() > COMMON_NAME_MAX || !OPERATOR.matcher(name).matches()) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -66,29 +66,29 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
                             + " dashes and underscores, got '" + name + "'");
         }
         return new CertificateSubject(
-                CertificateRole.OPERATOR, name, isHost(name) || name.contains("@") ? List.of(name) : List.of());
+                CertificateRole.OPERATOR, name, isHostName(name) || name.contains("@") ? List.of(name) : List.of());
     }
 
     static CertificateSubject of(String name, X509Certificate certificate) throws CertificateParsingException {
         return new CertificateSubject(CertificateRole.of(certificate), name, AlternativeNames.of(certificate));
     }
 
-    CertificateSubject with(List<String> furtherNames) {
+    CertificateSubject withAlternativeNames(List<String> extraNames) {
         return new CertificateSubject(
                 role,
                 name,
-                Stream.concat(alternativeNames.stream(), furtherNames.stream()).toList());
+                Stream.concat(alternativeNames.stream(), extraNames.stream()).toList());
     }
 
-    static boolean isAddress(String name) {
+    static boolean isIpAddress(String name) {
         return ADDRESS.matcher(name).matches() && InetAddresses.isInetAddress(name);
     }
 
-    private static boolean isHost(String name) {
-        return name.length() <= HOST_MAX && HOST.matcher(name).matches();
+    private static boolean isHostName(String name) {
+        return name.length() <= HOST_LENGTH_MAX && HOST.matcher(name).matches();
     }
 
-    private static void require(boolean isValid, String name) {
+    private static void requireValidHost(boolean isValid, String name) {
         if (!isValid) {
             throw new CliException(
                     ExitCode.USAGE,

@@ -15,29 +15,29 @@ import java.util.Locale;
 /** The output of all {@code tls} commands: a row for each certificate. */
 final class CertificateTable {
     private final Report report = new Report();
-    private final Report.Section rows = report.section("certificates")
-            .column("folder")
-            .column("role")
-            .column("state")
-            .column("expires")
-            .column("names");
+    private final Report.Section rows = report.addSection("certificates")
+            .addColumn("folder")
+            .addColumn("role")
+            .addColumn("state")
+            .addColumn("expires")
+            .addColumn("names");
 
-    void add(Path directory, X509Certificate certificate, CertificateStatus result) throws CertificateParsingException {
+    void add(Path directory, X509Certificate certificate, CertificateStatus status) throws CertificateParsingException {
         List<String> names = AlternativeNames.of(certificate).stream()
-                .map(name -> CertificateSubject.isAddress(name)
+                .map(name -> CertificateSubject.isIpAddress(name)
                         ? InetAddresses.toAddrString(InetAddresses.forString(name))
                         : name)
                 .toList();
-        CellStyle mood = switch (result) {
+        CellStyle style = switch (status) {
             case EXPIRED -> CellStyle.BAD;
             case EXPIRING -> CellStyle.WARNING;
             default -> CellStyle.PLAIN;
         };
-        rows.row(
+        rows.addRow(
                 Cell.of(directory.toString()),
-                Cell.of(CertificateRole.of(certificate).word()),
-                Cell.of(result.name().toLowerCase(Locale.ROOT)).in(mood),
-                Cell.time(certificate.getNotAfter().toInstant(), Instant.now()),
+                Cell.of(CertificateRole.of(certificate).displayName()),
+                Cell.of(status.name().toLowerCase(Locale.ROOT)).withStyle(style),
+                Cell.ofTime(certificate.getNotAfter().toInstant(), Instant.now()),
                 Cell.of(names, String.join(",", names)));
     }
 

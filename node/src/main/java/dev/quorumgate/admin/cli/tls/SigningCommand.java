@@ -12,28 +12,28 @@ abstract class SigningCommand extends TlsCommand {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
     private int days = 365;
 
-    final Instant end() {
-        return endAfter(days);
+    final Instant requestedExpiry() {
+        return computeExpiry(days);
     }
 
-    final void issue(List<CertificateSubject> subjects) throws IOException, GeneralSecurityException {
-        Instant end = end();
+    final void issueCertificates(List<CertificateSubject> subjects) throws IOException, GeneralSecurityException {
+        Instant notAfter = requestedExpiry();
         CertificateAuthority ca = CertificateAuthority.open(directory());
         CertificateTable table = new CertificateTable();
         for (CertificateSubject subject : subjects) {
-            SubjectDirectory target = SubjectDirectory.in(directory(), subject.name());
-            CertificateStatus result = target.issue(ca, subject, end);
-            table.add(target.path(), target.certificate(), result);
+            SubjectDirectory target = SubjectDirectory.of(directory(), subject.name());
+            CertificateStatus status = target.issueCertificate(ca, subject, notAfter);
+            table.add(target.path(), target.readCertificate(), status);
         }
-        show(table.report());
-        warnIfShortened(ca, end);
+        printReport(table.report());
+        warnIfCaExpiresFirst(ca, notAfter);
     }
 
-    final void warnIfShortened(CertificateAuthority ca, Instant end) {
-        if (ca.end().plus(Duration.ofDays(1)).isBefore(end)) {
-            say("warning: the CA expires on " + ca.end()
+    final void warnIfCaExpiresFirst(CertificateAuthority ca, Instant notAfter) {
+        if (ca.notAfter().plus(Duration.ofDays(1)).isBefore(notAfter)) {
+            printMessage("warning: the CA expires on " + ca.notAfter()
                     + ", which also invalidates the certificates that it signed; extend it with: "
-                    + command("renew --authority"));
+                    + formatCommandLine("renew --authority"));
         }
     }
 }

@@ -19,53 +19,53 @@ import java.util.stream.Stream;
  * node can use any mix of old and new files while they are being copied.
  */
 record SubjectDirectory(String name, Path path) {
-    static SubjectDirectory in(Path parent, String name) {
+    static SubjectDirectory of(Path parent, String name) {
         return new SubjectDirectory(name, parent.resolve(name));
     }
 
-    static List<SubjectDirectory> allIn(Path parent) throws IOException {
+    static List<SubjectDirectory> listAll(Path parent) throws IOException {
         try (Stream<Path> entries = Files.list(parent)) {
             return entries.sorted()
-                    .map(each -> in(parent, String.valueOf(each.getFileName())))
+                    .map(each -> of(parent, String.valueOf(each.getFileName())))
                     .filter(SubjectDirectory::hasCertificate)
                     .toList();
         }
     }
 
     boolean hasCertificate() {
-        return Files.exists(files().certificate());
+        return Files.exists(pemFiles().certificate());
     }
 
-    X509Certificate certificate() throws IOException {
-        return PemFiles.certificates(files().certificate()).get(0);
+    X509Certificate readCertificate() throws IOException {
+        return PemFiles.readCertificates(pemFiles().certificate()).get(0);
     }
 
     /**
      * Creates the key and certificate if they are missing. An existing certificate is kept if it is valid and has all
      * requested names; otherwise it is reissued with both its old names and the requested names.
      */
-    CertificateStatus issue(CertificateAuthority ca, CertificateSubject wanted, Instant end)
+    CertificateStatus issueCertificate(CertificateAuthority ca, CertificateSubject requested, Instant notAfter)
             throws IOException, GeneralSecurityException {
         if (!hasCertificate()) {
-            return create(ca, wanted, end);
+            return createKeyAndCertificate(ca, requested, notAfter);
         }
-        X509Certificate old = certificate();
-        CertificateSubject before = CertificateSubject.of(name, old);
-        if (before.role() != wanted.role()) {
+        X509Certificate oldCert = readCertificate();
+        CertificateSubject oldSubject = CertificateSubject.of(name, oldCert);
+        if (oldSubject.role() != requested.role()) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + path + "' belongs to the " + before.role().word()
+                    "'" + path + "' belongs to the " + oldSubject.role().displayName()
                             + " of that name; use another name, or delete the directory");
         }
-        CertificateSubject subject = before.with(wanted.alternativeNames());
-        if (!Files.exists(files().key())) {
-            return create(ca, subject, end);
+        CertificateSubject subject = oldSubject.withAlternativeNames(requested.alternativeNames());
+        if (!Files.exists(pemFiles().key())) {
+            return createKeyAndCertificate(ca, subject, notAfter);
         }
-        PemFiles.credentials(files().certificate(), files().key()); // fails if the key does not match
-        boolean isCurrent = subject.equals(before)
-                && ca.hasSigned(old)
-                && old.getNotAfter().toInstant().isAfter(Instant.now());
-        write(ca, isCurrent ? old : ca.sign(subject, old.getPublicKey(), end));
+        PemFiles.readCredentials(pemFiles().certificate(), pemFiles().key()); // fails if the key does not match
+        boolean isCurrent = subject.equals(oldSubject)
+                && ca.hasSigned(oldCert)
+                && oldCert.getNotAfter().toInstant().isAfter(Instant.now());
+        writeCertificates(ca, isCurrent ? oldCert : ca.sign(subject, oldCert.getPublicKey(), notAfter));
         return isCurrent ? CertificateStatus.UNCHANGED : CertificateStatus.RENEWED;
     }
 
@@ -73,32 +73,32 @@ record SubjectDirectory(String name, Path path) {
      * Renews the certificate without reading the subject's private key, which may have been moved to the subject's
      * machine.
      */
-    void renew(CertificateAuthority ca, Instant end) throws IOException, GeneralSecurityException {
-        X509Certificate old = certificate();
-        write(ca, ca.sign(CertificateSubject.of(name, old), old.getPublicKey(), end));
+    void renewCertificate(CertificateAuthority ca, Instant notAfter) throws IOException, GeneralSecurityException {
+        X509Certificate oldCert = readCertificate();
+        writeCertificates(ca, ca.sign(CertificateSubject.of(name, oldCert), oldCert.getPublicKey(), notAfter));
     }
 
-    private CertificateStatus create(CertificateAuthority ca, CertificateSubject subject, Instant end)
+    private CertificateStatus createKeyAndCertificate(CertificateAuthority ca, CertificateSubject subject, Instant notAfter)
             throws IOException, GeneralSecurityException {
-        if (Files.exists(files().key())) {
+        if (Files.exists(pemFiles().key())) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + files().key()
+                    "'" + pemFiles().key()
                             + "' has no certificate next to it; restore the certificate, or delete the key");
         }
-        KeyPair keys = CertificateBuilder.newKeys();
+        KeyPair keys = CertificateBuilder.generateKeyPair();
         // Write the key last, so that an interrupted command can be retried.
-        write(ca, ca.sign(subject, keys.getPublic(), end));
-        PemOutput.createKey(files().key(), keys.getPrivate());
+        writeCertificates(ca, ca.sign(subject, keys.getPublic(), notAfter));
+        PemFileWriter.createKeyFile(pemFiles().key(), keys.getPrivate());
         return CertificateStatus.CREATED;
     }
 
-    private void write(CertificateAuthority ca, X509Certificate certificate) throws IOException, CertificateException {
-        PemOutput.writeCertificates(files().caCerts(), ca.trusted());
-        PemOutput.writeCertificates(files().certificate(), List.of(certificate));
+    private void writeCertificates(CertificateAuthority ca, X509Certificate certificate) throws IOException, CertificateException {
+        PemFileWriter.writeCertificates(pemFiles().caCerts(), ca.trustedCerts());
+        PemFileWriter.writeCertificates(pemFiles().certificate(), List.of(certificate));
     }
 
-    private PemFiles files() {
-        return PemFiles.in(path);
+    private PemFiles pemFiles() {
+        return PemFiles.inDirectory(path);
     }
 }

@@ -21,16 +21,16 @@ abstract class TlsCommand extends CliCommand {
         return directory;
     }
 
-    final Instant endAfter(int days) {
+    final Instant computeExpiry(int days) {
         if (days < 1 || days > DAYS_MAX) {
-            throw usage("--days: expected a number from 1 to " + DAYS_MAX + ", got " + days);
+            throw usageError("--days: expected a number from 1 to " + DAYS_MAX + ", got " + days);
         }
         return Instant.now().plus(Duration.ofDays(days));
     }
 
     /** Formats a {@code tls} command line for the same CA directory, to suggest as the user's next step. */
-    final String command(String words) {
-        return "quorumgate tls " + words
+    final String formatCommandLine(String arguments) {
+        return "quorumgate tls " + arguments
                 + (directory.equals(DEFAULT_DIRECTORY) ? "" : " --dir=" + ShellQuoting.quote(directory.toString()));
     }
 }

@@ -12,23 +12,23 @@ import picocli.CommandLine.Option;
 @Command(name = "init", description = "Create a certificate authority (CA): ca.crt and ca.key. An existing CA is kept.")
 public final class TlsInitCommand extends TlsCommand {
     @Option(names = "--days", paramLabel = "N", description = DAYS_HELP)
-    private int days = CertificateAuthority.DAYS;
+    private int days = CertificateAuthority.VALIDITY_DAYS;
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        Instant end = endAfter(days);
+        Instant notAfter = computeExpiry(days);
         boolean exists = CertificateAuthority.existsIn(directory());
-        CertificateAuthority ca = exists ? existing() : CertificateAuthority.create(directory(), end);
+        CertificateAuthority ca = exists ? openExistingCa() : CertificateAuthority.create(directory(), notAfter);
         CertificateTable table = new CertificateTable();
         table.add(directory(), ca.certificate(), exists ? CertificateStatus.UNCHANGED : CertificateStatus.CREATED);
-        show(table.report());
-        say("keep " + directory().resolve(CertificateAuthority.KEY)
+        printReport(table.report());
+        printMessage("keep " + directory().resolve(CertificateAuthority.KEY_FILE)
                 + " secret, and back it up; the nodes do not need it");
-        say("next, create the node certificates: " + command("node HOST..."));
+        printMessage("next, create the node certificates: " + formatCommandLine("node HOST..."));
         return ExitCode.DONE;
     }
 
-    private CertificateAuthority existing() {
+    private CertificateAuthority openExistingCa() {
         try {
             return CertificateAuthority.open(directory());
         } catch (IOException e) {

@@ -16,41 +16,41 @@ import picocli.CommandLine.Command;
         description = "Show when the CA and its certificates expire. --dir can also be the certificate directory"
                 + " of a node or operator.")
 public final class TlsListCommand extends TlsCommand {
-    private static final Duration SOON = Duration.ofDays(30);
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        CertificateAuthority.requireIn(directory());
+        CertificateAuthority.requireExistsIn(directory());
         CertificateTable table = new CertificateTable();
-        boolean isCaDue = false;
-        for (X509Certificate ca : PemFiles.certificates(directory().resolve(PemFiles.CA_CERTS))) {
-            table.add(directory(), ca, state(ca));
-            isCaDue |= state(ca) != CertificateStatus.VALID;
+        boolean caNeedsRenewal = false;
+        for (X509Certificate ca : PemFiles.readCertificates(directory().resolve(PemFiles.CA_CERTS))) {
+            table.add(directory(), ca, classifyExpiry(ca));
+            caNeedsRenewal |= classifyExpiry(ca) != CertificateStatus.VALID;
         }
-        boolean isDue = isCaDue;
-        SubjectDirectory itself = SubjectDirectory.in(directory(), "");
-        for (SubjectDirectory each : itself.hasCertificate() ? List.of(itself) : SubjectDirectory.allIn(directory())) {
-            X509Certificate certificate = each.certificate();
-            table.add(each.path(), certificate, state(certificate));
-            isDue |= state(certificate) != CertificateStatus.VALID;
+        boolean needsRenewal = caNeedsRenewal;
+        SubjectDirectory root = SubjectDirectory.of(directory(), "");
+        for (SubjectDirectory subject : root.hasCertificate() ? List.of(root) : SubjectDirectory.listAll(directory())) {
+            X509Certificate certificate = subject.readCertificate();
+            table.add(subject.path(), certificate, classifyExpiry(certificate));
+            needsRenewal |= classifyExpiry(certificate) != CertificateStatus.VALID;
         }
-        show(table.report());
-        if (isDue) {
-            String words = isCaDue ? "renew --authority" : "renew";
-            say(
-                    itself.hasCertificate()
-                            ? "next, on the machine with the CA: quorumgate tls " + words
-                            : "next: " + command(words));
+        printReport(table.report());
+        if (needsRenewal) {
+            String arguments = caNeedsRenewal ? "renew --authority" : "renew";
+            printMessage(
+                    root.hasCertificate()
+                            ? "next, on the machine with the CA: quorumgate tls " + arguments
+                            : "next: " + formatCommandLine(arguments));
         }
         return ExitCode.DONE;
     }
 
-    private static CertificateStatus state(X509Certificate certificate) {
-        Duration left =
+    private static CertificateStatus classifyExpiry(X509Certificate certificate) {
+        Duration remaining =
                 Duration.between(Instant.now(), certificate.getNotAfter().toInstant());
-        if (left.isNegative()) {
+        if (remaining.isNegative()) {
             return CertificateStatus.EXPIRED;
         }
-        return left.compareTo(SOON) < 0 ? CertificateStatus.EXPIRING : CertificateStatus.VALID;
+        return remaining.compareTo(EXPIRY_WARNING_PERIOD) < 0 ? CertificateStatus.EXPIRING : CertificateStatus.VALID;
     }
 }

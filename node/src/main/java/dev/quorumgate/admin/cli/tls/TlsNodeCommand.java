@@ -26,17 +26,17 @@ public final class TlsNodeCommand extends SigningCommand {
             paramLabel = "NAME",
             split = ",",
             description = "Add a host name or IP address to each of these certificates. Can be repeated.")
-    private List<String> furtherNames = new ArrayList<>();
+    private List<String> extraNames = new ArrayList<>();
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        issue(hosts.stream()
+        issueCertificates(hosts.stream()
                 .distinct()
-                .map(host -> CertificateSubject.node(host, furtherNames))
+                .map(host -> CertificateSubject.forNode(host, extraNames))
                 .toList());
-        say("next, copy each directory to its machine, make the node's user its owner,"
+        printMessage("next, copy each directory to its machine, make the node's user its owner,"
                 + " and start the node with --cluster.tls-dir=DIR");
-        say("create a certificate for the command line with: " + command("operator NAME"));
+        printMessage("create a certificate for the command line with: " + formatCommandLine("operator NAME"));
         return ExitCode.DONE;
     }
 }

@@ -24,49 +24,49 @@ public final class TlsRenewCommand extends SigningCommand {
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        Instant end = end();
+        Instant notAfter = requestedExpiry();
         CertificateAuthority ca = CertificateAuthority.open(directory());
-        List<SubjectDirectory> selected = selected();
-        for (SubjectDirectory each : selected) {
-            requireKnownIssuer(ca, each);
+        List<SubjectDirectory> selected = selectSubjects();
+        for (SubjectDirectory subject : selected) {
+            requireSignedBy(ca, subject);
         }
         CertificateTable table = new CertificateTable();
         if (extendsCa) {
-            Instant usual = endAfter(CertificateAuthority.DAYS);
-            ca = ca.extendTo(end.isAfter(usual) ? end : usual);
+            Instant defaultExpiry = computeExpiry(CertificateAuthority.VALIDITY_DAYS);
+            ca = ca.extendValidity(notAfter.isAfter(defaultExpiry) ? notAfter : defaultExpiry);
             table.add(directory(), ca.certificate(), CertificateStatus.RENEWED);
         }
-        for (SubjectDirectory each : selected) {
-            each.renew(ca, end);
-            table.add(each.path(), each.certificate(), CertificateStatus.RENEWED);
+        for (SubjectDirectory subject : selected) {
+            subject.renewCertificate(ca, notAfter);
+            table.add(subject.path(), subject.readCertificate(), CertificateStatus.RENEWED);
         }
-        show(table.report());
-        warnIfShortened(ca, end);
+        printReport(table.report());
+        warnIfCaExpiresFirst(ca, notAfter);
         if (!selected.isEmpty()) {
-            say(
+            printMessage(
                     "next, copy tls.crt and ca.crt of each directory over the old files, in any order; nodes need no restart, but a load balancer needs a reload");
-            say("this renewed only certificates in '" + directory()
+            printMessage("this renewed only certificates in '" + directory()
                     + "'; repeat it with --dir for each other CA, such as that of the load balancer");
         }
         if (extendsCa) {
-            say("also give the new ca.crt to the load balancers and clients that have the old one");
+            printMessage("also give the new ca.crt to the load balancers and clients that have the old one");
         }
         return ExitCode.DONE;
     }
 
-    private List<SubjectDirectory> selected() throws IOException {
-        List<SubjectDirectory> all = SubjectDirectory.allIn(directory());
-        List<String> known = all.stream().map(SubjectDirectory::name).toList();
+    private List<SubjectDirectory> selectSubjects() throws IOException {
+        List<SubjectDirectory> subjects = SubjectDirectory.listAll(directory());
+        List<String> existingNames = subjects.stream().map(SubjectDirectory::name).toList();
         for (String name : names) {
-            if (!known.contains(name)) {
+            if (!existingNames.contains(name)) {
                 throw new CliException(
                         ExitCode.NOT_FOUND,
                         "there is no certificate for '" + name + "' in '" + directory() + "'; it has "
-                                + (known.isEmpty() ? "none" : String.join(", ", known)));
+                                + (existingNames.isEmpty() ? "none" : String.join(", ", existingNames)));
             }
         }
-        return all.stream()
-                .filter(each -> names.isEmpty() || names.contains(each.name()))
+        return subjects.stream()
+                .filter(subject -> names.isEmpty() || names.contains(subject.name()))
                 .toList();
     }
 
@@ -74,8 +74,8 @@ public final class TlsRenewCommand extends SigningCommand {
      * Rejects a certificate signed by another CA, because a renewal must not grant access that the certificate never
      * had.
      */
-    private static void requireKnownIssuer(CertificateAuthority ca, SubjectDirectory subject) throws IOException {
-        if (!ca.hasSigned(subject.certificate())) {
+    private static void requireSignedBy(CertificateAuthority ca, SubjectDirectory subject) throws IOException {
+        if (!ca.hasSigned(subject.readCertificate())) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "another CA has signed the certificate in '" + subject.path()

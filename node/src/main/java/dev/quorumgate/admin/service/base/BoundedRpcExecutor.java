@@ -21,51 +21,51 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class BoundedRpcExecutor implements Closeable {
     private static final int THREADS = 16;
-    private static final int WAITING = 16;
+    private static final int QUEUED_MAX = 16;
     /** Limits concurrent long-running RPCs, so that threads remain for other RPCs. */
-    private static final int LONG_CALLS = 4;
+    private static final int LONG_CALLS_MAX = 4;
 
-    private final ExecutorService threads;
-    private final Semaphore longCalls = new Semaphore(LONG_CALLS);
+    private final ExecutorService executor;
+    private final Semaphore longCallPermits = new Semaphore(LONG_CALLS_MAX);
     private final GrpcErrors errors;
 
     /** Computes the response of a unary RPC within the RPC's deadline. */
-    public interface Work<A> {
+    public interface UnaryHandler<A> {
         A run(CallDeadline deadline) throws Exception;
     }
 
     /** Sends the responses of a server-streaming RPC within the RPC's deadline. */
-    public interface StreamingWork<A> {
+    public interface StreamingHandler<A> {
         void run(CallDeadline deadline, FlowControlledStream<A> out) throws Exception;
     }
 
     public BoundedRpcExecutor(GrpcErrors errors) {
         this.errors = errors;
-        AtomicInteger number = new AtomicInteger();
+        AtomicInteger threadNumber = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING), task -> {
-                    Thread thread = new Thread(task, "admin-" + number.incrementAndGet());
+                THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUED_MAX), task -> {
+                    Thread thread = new Thread(task, "admin-" + threadNumber.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
         pool.allowCoreThreadTimeOut(true);
-        this.threads = pool;
+        this.executor = pool;
     }
 
     /** Runs a unary RPC on the pool, and sends the response or error to the observer. */
-    public <A> void answer(StreamObserver<A> observer, Work<A> work) {
-        stream(observer, (deadline, out) -> out.send(work.run(deadline)));
+    public <A> void runUnary(StreamObserver<A> observer, UnaryHandler<A> handler) {
+        runStreaming(observer, (deadline, out) -> out.send(handler.run(deadline)));
     }
 
     /** Runs a server-streaming RPC on the pool, and sends the responses or error to the observer. */
-    public <A> void stream(StreamObserver<A> observer, StreamingWork<A> work) {
+    public <A> void runStreaming(StreamObserver<A> observer, StreamingHandler<A> handler) {
         FlowControlledStream<A> out = new FlowControlledStream<>((ServerCallStreamObserver<A>) observer);
-        Runnable task = Context.current().wrap(() -> run(out, work));
+        Runnable task = Context.current().wrap(() -> run(out, handler));
         try {
-            threads.execute(task);
+            executor.execute(task);
         } catch (RejectedExecutionException e) {
             out.fail(Status.RESOURCE_EXHAUSTED
-                    .withDescription("this node has " + (THREADS + WAITING) + " admin calls pending; try again")
+                    .withDescription("this node has " + (THREADS + QUEUED_MAX) + " admin calls pending; try again")
                     .withCause(e)
                     .asRuntimeException());
         }
@@ -74,39 +74,39 @@ public final class BoundedRpcExecutor implements Closeable {
     /**
      * Runs a server-streaming RPC that may take minutes. Rejects the RPC if too many long-running RPCs are in progress.
      */
-    public <A> void streamLong(StreamObserver<A> observer, StreamingWork<A> work) {
-        stream(observer, (deadline, out) -> {
-            if (!longCalls.tryAcquire()) {
+    public <A> void runLongStreaming(StreamObserver<A> observer, StreamingHandler<A> handler) {
+        runStreaming(observer, (deadline, out) -> {
+            if (!longCallPermits.tryAcquire()) {
                 throw Status.RESOURCE_EXHAUSTED
                         .withDescription(
-                                "this node has " + LONG_CALLS
+                                "this node has " + LONG_CALLS_MAX
                                         + " long-running calls in progress (backups, new members); try again, or use another node")
                         .asRuntimeException();
             }
             try {
-                work.run(deadline, out);
+                handler.run(deadline, out);
             } finally {
-                longCalls.release();
+                longCallPermits.release();
             }
         });
     }
 
-    private <A> void run(FlowControlledStream<A> out, StreamingWork<A> work) {
+    private <A> void run(FlowControlledStream<A> out, StreamingHandler<A> handler) {
         try {
-            work.run(CallDeadline.ofCall(), out);
+            handler.run(CallDeadline.ofCurrentCall(), out);
             out.complete();
-        } catch (FlowControlledStream.NobodyListensException e) {
-            out.abandon();
+        } catch (FlowControlledStream.CallAbandonedException e) {
+            out.failWithDeadlineExceeded();
         } catch (Exception e) {
-            out.fail(errors.of(Futures.cause(e)));
+            out.fail(errors.toGrpcError(Futures.unwrap(e)));
         } catch (Error e) {
-            out.fail(errors.of(e)); // otherwise the client would keep waiting
+            out.fail(errors.toGrpcError(e)); // otherwise the client would keep waiting
             throw e;
         }
     }
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

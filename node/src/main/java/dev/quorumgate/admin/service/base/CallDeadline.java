@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
  * reaches the client in time.
  */
 public final class CallDeadline {
-    private static final Duration FOR_THE_RESPONSE = Duration.ofMillis(150);
+    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(150);
 
     private final Deadline deadline;
 
@@ -22,41 +22,41 @@ public final class CallDeadline {
     }
 
     /** Returns the deadline of the RPC in the current gRPC context. */
-    public static CallDeadline ofCall() {
+    public static CallDeadline ofCurrentCall() {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             throw new IllegalStateException("a call without a deadline");
         }
-        return new CallDeadline(deadline.offset(-FOR_THE_RESPONSE.toMillis(), TimeUnit.MILLISECONDS));
+        return new CallDeadline(deadline.offset(-RESPONSE_MARGIN.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Returns the remaining time, or zero if the deadline has expired. */
-    public Duration left() {
+    public Duration remaining() {
         return Duration.ofNanos(Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     }
 
-    public boolean isOver() {
+    public boolean isExpired() {
         return deadline.isExpired();
     }
 
     /** Returns the remaining time, capped at the given limit. */
-    public Duration upTo(Duration most) {
-        Duration left = left();
-        return left.compareTo(most) < 0 ? left : most;
+    public Duration remainingAtMost(Duration limit) {
+        Duration remaining = remaining();
+        return remaining.compareTo(limit) < 0 ? remaining : limit;
     }
 
     /**
      * Returns the timeout for a call to another node. The timeout is slightly shorter than the remaining time, so that
      * the other node's error message arrives in time.
      */
-    public Duration leftForAnother() {
-        return left().multipliedBy(9).dividedBy(10);
+    public Duration remoteCallTimeout() {
+        return remaining().multipliedBy(9).dividedBy(10);
     }
 
     /** Waits for the future until the deadline. Returns its result, or throws the cause of its failure. */
     public <T> T await(CompletableFuture<T> future) throws Exception {
         try {
-            return future.get(left().toNanos(), TimeUnit.NANOSECONDS);
+            return future.get(remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw (Exception) new TimeoutException("the deadline was exceeded").initCause(e);
         } catch (ExecutionException e) {

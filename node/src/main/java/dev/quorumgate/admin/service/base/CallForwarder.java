@@ -26,7 +26,7 @@ public final class CallForwarder {
     /** The timeout for finding a leader that a quorum confirms. Longer than an election. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final long PAUSE_MILLIS = 50;
+    private static final long RETRY_DELAY_MILLIS = 50;
 
     private final ClusterAdmin admin;
     private final RpcChannels channels;
@@ -37,122 +37,122 @@ public final class CallForwarder {
     }
 
     /** Runs an RPC on the given member, which may be the local node. */
-    interface Place<R> {
-        R run(Member member, boolean isHere) throws Exception;
+    interface MemberCall<R> {
+        R run(Member member, boolean isLocal) throws Exception;
     }
 
     /** Runs a unary RPC on the leader. Retries on the new leader if leadership changes in the meantime. */
-    public <Q, A> A byLeader(
-            MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.Work<A> here)
+    public <Q, A> A callLeader(
+            MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.UnaryHandler<A> localHandler)
             throws Exception {
-        return atLeader(
-                deadline, (leader, isHere) -> isHere ? here.run(deadline) : call(leader, method, request, deadline));
+        return runOnLeader(
+                deadline, (leader, isLocal) -> isLocal ? localHandler.run(deadline) : forwardUnary(leader, method, request, deadline));
     }
 
-    /** Runs a server-streaming RPC on the leader, with the same retries as {@link #byLeader}. */
-    public <Q, A> void streamedByLeader(
+    /** Runs a server-streaming RPC on the leader, with the same retries as {@link #callLeader}. */
+    public <Q, A> void streamFromLeader(
             MethodDescriptor<Q, A> method,
             Q request,
             CallDeadline deadline,
             FlowControlledStream<A> out,
-            BoundedRpcExecutor.StreamingWork<A> here)
+            BoundedRpcExecutor.StreamingHandler<A> localHandler)
             throws Exception {
-        atLeader(deadline, (leader, isHere) -> {
-            if (isHere) {
-                here.run(deadline, out);
+        runOnLeader(deadline, (leader, isLocal) -> {
+            if (isLocal) {
+                localHandler.run(deadline, out);
             } else {
-                pipe(leader, method, request, deadline, out);
+                forwardStreaming(leader, method, request, deadline, out);
             }
             return true;
         });
     }
 
     /** Runs a unary RPC on the named member, which may be the local node. */
-    public <Q, A> A by(
+    public <Q, A> A callMember(
             String name,
             MethodDescriptor<Q, A> method,
             Q request,
             CallDeadline deadline,
-            BoundedRpcExecutor.Work<A> here)
+            BoundedRpcExecutor.UnaryHandler<A> localHandler)
             throws Exception {
-        Member member = member(name);
-        return member.id().equals(admin.self().id()) ? here.run(deadline) : call(member, method, request, deadline);
+        Member member = requireMember(name);
+        return member.id().equals(admin.self().id()) ? localHandler.run(deadline) : forwardUnary(member, method, request, deadline);
     }
 
     public boolean isSelf(String name) {
         return admin.self().name().equals(name);
     }
 
-    public Member member(String name) {
+    public Member requireMember(String name) {
         if (isSelf(name)) {
             return admin.self();
         }
         ClusterConfiguration members = admin.configuration();
-        return members.named(name).orElseThrow(() -> GrpcErrors.noMember(members, name));
+        return members.findByName(name).orElseThrow(() -> GrpcErrors.memberNotFound(members, name));
     }
 
     /** Forwards a unary RPC to another member, and returns the response. */
-    public <Q, A> A call(Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline)
+    public <Q, A> A forwardUnary(Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline)
             throws MemberUnreachableException {
         try {
-            return ClientCalls.blockingUnaryCall(channel(member), method, options(deadline), request);
+            return ClientCalls.blockingUnaryCall(forwardingChannel(member), method, toCallOptions(deadline), request);
         } catch (StatusRuntimeException e) {
-            throw error(member, e);
+            throw translateFailure(member, e);
         }
     }
 
     /** Forwards a server-streaming RPC to another member, and relays the responses to {@code out}. */
-    public <Q, A> void pipe(
+    public <Q, A> void forwardStreaming(
             Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, FlowControlledStream<A> out)
             throws MemberUnreachableException, InterruptedException {
         try {
             Iterator<A> responses =
-                    ClientCalls.blockingServerStreamingCall(channel(member), method, options(deadline), request);
+                    ClientCalls.blockingServerStreamingCall(forwardingChannel(member), method, toCallOptions(deadline), request);
             while (responses.hasNext()) {
                 out.send(responses.next());
             }
         } catch (StatusRuntimeException e) {
-            throw error(member, e);
+            throw translateFailure(member, e);
         }
     }
 
-    private <R> R atLeader(CallDeadline deadline, Place<R> work) throws Exception {
+    private <R> R runOnLeader(CallDeadline deadline, MemberCall<R> call) throws Exception {
         boolean isForwarded = ForwardingHeader.isForwarded();
         while (true) {
             Member leader = isForwarded
-                    ? admin.leader().orElseThrow(CallForwarder::changed)
-                    : deadline.await(admin.confirmedLeader(deadline.upTo(LEADER_TIMEOUT)));
-            boolean isHere = leader.id().equals(admin.self().id());
-            if (isForwarded && !isHere) {
-                throw changed();
+                    ? admin.leader().orElseThrow(CallForwarder::leaderChangedError)
+                    : deadline.await(admin.findConfirmedLeader(deadline.remainingAtMost(LEADER_TIMEOUT)));
+            boolean isLocal = leader.id().equals(admin.self().id());
+            if (isForwarded && !isLocal) {
+                throw leaderChangedError();
             }
             try {
-                return work.run(leader, isHere);
+                return call.run(leader, isLocal);
             } catch (NotLeaderException e) {
-                if (isForwarded || deadline.isOver()) {
+                if (isForwarded || deadline.isExpired()) {
                     throw e;
                 }
             } catch (StatusRuntimeException e) {
-                if (!GrpcErrors.isNotLeader(e) || deadline.isOver()) {
+                if (!GrpcErrors.isNotLeader(e) || deadline.isExpired()) {
                     throw e;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
         }
     }
 
-    private Channel channel(Member member) {
-        return ForwardingHeader.marking(
-                OperatorIdentity.naming(channels.to(member.adminAddress())),
+    private Channel forwardingChannel(Member member) {
+        return ForwardingHeader.attachTo(
+                OperatorIdentity.withOperatorHeaders(channels.channelTo(member.adminAddress())),
                 admin.self().id().toString(),
                 member.id().toString());
     }
 
-    private static CallOptions options(CallDeadline deadline) {
-        return CallOptions.DEFAULT.withDeadlineAfter(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+    private static CallOptions toCallOptions(CallDeadline deadline) {
+        return CallOptions.DEFAULT.withDeadlineAfter(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static NotLeaderException changed() {
+    private static NotLeaderException leaderChangedError() {
         return new NotLeaderException("the leader has changed; try again");
     }
 
@@ -162,7 +162,7 @@ public final class CallForwarder {
      *
      * @throws MemberUnreachableException if the request was never sent
      */
-    private static StatusRuntimeException error(Member member, StatusRuntimeException failure)
+    private static StatusRuntimeException translateFailure(Member member, StatusRuntimeException failure)
             throws MemberUnreachableException {
         Status status = failure.getStatus();
         // Only local failures have a cause. gRPC uses UNKNOWN if the connection closes during the call.

@@ -13,33 +13,33 @@ import java.util.function.Function;
  * is not ready.
  */
 public final class ChunkedOutputStream<A> extends OutputStream {
-    public static final int PART_BYTES = 256 << 10;
+    public static final int CHUNK_BYTES = 256 << 10;
 
     private final FlowControlledStream<A> out;
-    private final Function<ByteString, A> message;
-    private byte[] part = new byte[PART_BYTES];
-    private int filled;
+    private final Function<ByteString, A> toMessage;
+    private byte[] chunk = new byte[CHUNK_BYTES];
+    private int chunkLength;
 
-    public ChunkedOutputStream(FlowControlledStream<A> out, Function<ByteString, A> message) {
-        this.message = message;
+    public ChunkedOutputStream(FlowControlledStream<A> out, Function<ByteString, A> toMessage) {
+        this.toMessage = toMessage;
         this.out = out;
     }
 
     @Override
-    public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int from, int length) throws IOException {
-        int next = from;
-        int end = from + length;
-        while (next < end) {
-            int taken = Math.min(end - next, PART_BYTES - filled);
-            System.arraycopy(bytes, next, part, filled, taken);
-            filled += taken;
-            next += taken;
-            if (filled == PART_BYTES) {
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        int position = offset;
+        int end = offset + length;
+        while (position < end) {
+            int copied = Math.min(end - position, CHUNK_BYTES - chunkLength);
+            System.arraycopy(bytes, position, chunk, chunkLength, copied);
+            chunkLength += copied;
+            position += copied;
+            if (chunkLength == CHUNK_BYTES) {
                 flush();
             }
         }
@@ -47,16 +47,16 @@ public final class ChunkedOutputStream<A> extends OutputStream {
 
     @Override
     public void flush() throws IOException {
-        if (filled == 0) {
+        if (chunkLength == 0) {
             return;
         }
         try {
-            out.send(message.apply(UnsafeByteOperations.unsafeWrap(part, 0, filled)));
+            out.send(toMessage.apply(UnsafeByteOperations.unsafeWrap(chunk, 0, chunkLength)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
         }
-        part = new byte[PART_BYTES];
-        filled = 0;
+        chunk = new byte[CHUNK_BYTES];
+        chunkLength = 0;
     }
 }

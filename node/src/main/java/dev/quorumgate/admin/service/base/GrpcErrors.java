@@ -11,7 +11,7 @@ import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
@@ -53,17 +53,17 @@ public final class GrpcErrors {
         this.clusterId = clusterId;
     }
 
-    public static StatusRuntimeException notFound(String what) {
-        return Status.NOT_FOUND.withDescription(what).asRuntimeException();
+    public static StatusRuntimeException notFound(String message) {
+        return Status.NOT_FOUND.withDescription(message).asRuntimeException();
     }
 
-    public static StatusRuntimeException noMember(ClusterConfiguration members, String name) {
+    public static StatusRuntimeException memberNotFound(ClusterConfiguration members, String name) {
         return notFound("there is no member '" + name + "'; the members are: "
-                + String.join(", ", members.all().stream().map(Member::name).toList()));
+                + String.join(", ", members.allMembers().stream().map(Member::name).toList()));
     }
 
-    public static StatusRuntimeException invalid(String what) {
-        return Status.INVALID_ARGUMENT.withDescription(what).asRuntimeException();
+    public static StatusRuntimeException invalidArgument(String message) {
+        return Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException();
     }
 
     /** Returns whether a forwarded RPC failed because the receiver is not the leader. */
@@ -72,100 +72,100 @@ public final class GrpcErrors {
         return trailers != null && trailers.containsKey(NOT_LEADER);
     }
 
-    public StatusRuntimeException of(Throwable failure) {
-        String text = String.valueOf(failure.getMessage());
-        if (failure instanceof StatusRuntimeException known) {
-            return known;
+    public StatusRuntimeException toGrpcError(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof StatusRuntimeException grpcError) {
+            return grpcError;
         }
         if (failure instanceof RequestException refusal) {
-            return of(refusal);
+            return toGrpcError(refusal);
         }
         if (failure instanceof NodeException refusal) {
-            return of(refusal, text);
+            return toGrpcError(refusal, message);
         }
         if (failure instanceof ReadUnavailableException) {
-            return status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());
+            return buildError(Code.UNAVAILABLE, message, NoQuorum.getDefaultInstance());
         }
         if (failure instanceof TimeoutException) {
-            return status(Code.DEADLINE_EXCEEDED, text, null);
+            return buildError(Code.DEADLINE_EXCEEDED, message, null);
         }
         if (failure instanceof InvalidParameterException
                 || failure instanceof MalformedPushException
                 || failure instanceof BodyTooLargeException
                 || failure instanceof LimitExceededException
                 || failure instanceof SelectorTooExpensiveException) {
-            return status(Code.INVALID_ARGUMENT, text, null);
+            return buildError(Code.INVALID_ARGUMENT, message, null);
         }
         if (failure instanceof IOException) {
-            return status(Code.UNAVAILABLE, text, null); // from another node, or from the local disk
+            return buildError(Code.UNAVAILABLE, message, null); // from another node, or from the local disk
         }
         if (failure instanceof CancellationException) {
-            return status(Code.CANCELLED, text, null); // the caller has disconnected
+            return buildError(Code.CANCELLED, message, null); // the caller has disconnected
         }
         if (failure instanceof InterruptedException) {
-            return status(Code.UNAVAILABLE, "this node is stopping", null);
+            return buildError(Code.UNAVAILABLE, "this node is stopping", null);
         }
         logger.error("an admin call failed unexpectedly", failure);
-        return status(Code.INTERNAL, "internal error, see the node's log: " + failure, null);
+        return buildError(Code.INTERNAL, "internal error, see the node's log: " + failure, null);
     }
 
-    private StatusRuntimeException of(RequestException refusal) {
+    private StatusRuntimeException toGrpcError(RequestException refusal) {
         // Omit the advice that explanation() adds to a Raft log failure, because it is meant for HTTP clients.
-        String text = refusal.logFailure().map(Exception::getMessage).orElse(refusal.explanation());
+        String message = refusal.replicationFailure().map(Exception::getMessage).orElse(refusal.explanation());
         return switch (refusal.reason()) {
-            case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalid(text);
-            case FORBIDDEN -> status(Code.PERMISSION_DENIED, text, null);
-            case NOT_FOUND -> notFound(text);
+            case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalidArgument(message);
+            case FORBIDDEN -> buildError(Code.PERMISSION_DENIED, message, null);
+            case NOT_FOUND -> notFound(message);
             case UNEXPECTED_COUNT ->
-                of(new RefusedException(text, Optional.empty(), "review the matches again with --dry-run", false));
+                toGrpcError(new UnsafeOperationException(message, Optional.empty(), "review the matches again with --dry-run", false));
             case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE ->
-                status(Code.FAILED_PRECONDITION, text, null);
-            case UNAVAILABLE, ABANDONED -> status(Code.UNAVAILABLE, text, NoQuorum.getDefaultInstance());
-            case NO_SPACE -> status(Code.RESOURCE_EXHAUSTED, "not stored: " + text, null);
-            case TIMEOUT, OUTCOME_UNKNOWN -> status(Code.DEADLINE_EXCEEDED, text, null);
+                buildError(Code.FAILED_PRECONDITION, message, null);
+            case UNAVAILABLE, ABANDONED -> buildError(Code.UNAVAILABLE, message, NoQuorum.getDefaultInstance());
+            case NO_SPACE -> buildError(Code.RESOURCE_EXHAUSTED, "not stored: " + message, null);
+            case TIMEOUT, OUTCOME_UNKNOWN -> buildError(Code.DEADLINE_EXCEEDED, message, null);
         };
     }
 
-    private StatusRuntimeException of(NodeException failure, String text) {
+    private StatusRuntimeException toGrpcError(NodeException failure, String message) {
         if (failure instanceof NotLeaderException) {
             Metadata trailers = new Metadata();
             trailers.put(NOT_LEADER, "true");
-            return Status.ABORTED.withDescription(text).asRuntimeException(trailers);
+            return Status.ABORTED.withDescription(message).asRuntimeException(trailers);
         }
         if (failure instanceof ChangeInProgressException) {
-            return status(Code.ABORTED, text, null);
+            return buildError(Code.ABORTED, message, null);
         }
-        if (failure instanceof MemberUnreachableException silent) {
+        if (failure instanceof MemberUnreachableException unreachable) {
             Silence detail = Silence.newBuilder()
-                    .setMember(silent.name())
-                    .setAddress(silent.address())
+                    .setMember(unreachable.name())
+                    .setAddress(unreachable.address())
                     .build();
-            return status(Code.UNAVAILABLE, text, detail);
+            return buildError(Code.UNAVAILABLE, message, detail);
         }
-        if (failure instanceof NoQuorumException none) {
+        if (failure instanceof NoQuorumException noQuorum) {
             NoQuorum detail = NoQuorum.newBuilder()
-                    .setVoters(none.voters())
-                    .setAnswering(Math.max(0, none.voters() - none.silent().size()))
-                    .addAllSilentMembers(none.silent())
+                    .setVoters(noQuorum.voterCount())
+                    .setAnswering(Math.max(0, noQuorum.voterCount() - noQuorum.unreachableVoters().size()))
+                    .addAllSilentMembers(noQuorum.unreachableVoters())
                     .build();
-            return status(Code.UNAVAILABLE, text, detail);
+            return buildError(Code.UNAVAILABLE, message, detail);
         }
-        return status(
-                Code.FAILED_PRECONDITION, text, failure instanceof RefusedException refused ? detail(refused) : null);
+        return buildError(
+                Code.FAILED_PRECONDITION, message, failure instanceof UnsafeOperationException refused ? toRefusalProto(refused) : null);
     }
 
-    private Refusal detail(RefusedException refused) {
+    private Refusal toRefusalProto(UnsafeOperationException refused) {
         Refusal.Builder detail = Refusal.newBuilder()
-                .setInstead(refused.instead())
-                .setMayBeForced(refused.mayBeForced())
+                .setInstead(refused.suggestedAlternative())
+                .setMayBeForced(refused.canBeForced())
                 .setClusterId(clusterId.get());
-        refused.change().ifPresent(change -> detail.setQuorum(QuorumMessages.message(change)));
+        refused.quorumChange().ifPresent(change -> detail.setQuorum(QuorumMessages.toProto(change)));
         return detail.build();
     }
 
-    private static StatusRuntimeException status(Code code, String text, @Nullable Message detail) {
+    private static StatusRuntimeException buildError(Code code, String message, @Nullable Message detail) {
         com.google.rpc.Status.Builder status =
-                com.google.rpc.Status.newBuilder().setCode(code.getNumber()).setMessage(text);
+                com.google.rpc.Status.newBuilder().setCode(code.getNumber()).setMessage(message);
         if (detail != null) {
             status.addDetails(Any.pack(detail));
         }

@@ -33,12 +33,12 @@ public final class OperatorIdentity implements ServerInterceptor {
         return CURRENT.get();
     }
 
-    public static Client client() {
-        return Client.operator(current());
+    public static Client currentClient() {
+        return Client.forOperator(current());
     }
 
     /** Returns a channel that sends the current operator's identity in the headers of forwarded RPCs. */
-    static Channel naming(Channel channel) {
+    static Channel withOperatorHeaders(Channel channel) {
         Metadata headers = new Metadata();
         headers.put(USER, current().user().getBytes(StandardCharsets.UTF_8));
         headers.put(SOURCE, current().source());
@@ -49,7 +49,7 @@ public final class OperatorIdentity implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Actor peer = Actor.of(
-                names(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
+                peerCertificateNames(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
                 String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
                         .replaceFirst(".*/", ""));
         byte[] user = headers.get(USER);
@@ -58,12 +58,12 @@ public final class OperatorIdentity implements ServerInterceptor {
                 ? peer
                 : new Actor(
                         new String(user, StandardCharsets.UTF_8),
-                        Utf16.cut(String.valueOf(headers.get(SOURCE)), 100) + " via " + peer.user() + " at "
+                        Utf16.truncate(String.valueOf(headers.get(SOURCE)), 100) + " via " + peer.user() + " at "
                                 + peer.source());
         return Contexts.interceptCall(Context.current().withValue(CURRENT, actor), call, headers, next);
     }
 
-    private static List<String> names(@Nullable SSLSession session) {
+    private static List<String> peerCertificateNames(@Nullable SSLSession session) {
         try {
             return session == null
                     ? List.of()

@@ -7,20 +7,20 @@ import dev.quorumgate.cluster.model.QuorumSafety;
 public final class QuorumMessages {
     private QuorumMessages() {}
 
-    public static dev.quorumgate.proto.admin.QuorumSafety message(QuorumSafety safety) {
+    public static dev.quorumgate.proto.admin.QuorumSafety toProto(QuorumSafety safety) {
         return dev.quorumgate.proto.admin.QuorumSafety.newBuilder()
                 .setVoters(safety.voters())
-                .setMajority(safety.majority())
+                .setMajority(safety.quorumSize())
                 .setSoundVoters(safety.healthy())
-                .setFullVoters(safety.full())
+                .setFullVoters(safety.diskFull())
                 .setTolerance(safety.tolerance())
                 .build();
     }
 
-    public static dev.quorumgate.proto.admin.QuorumChange message(QuorumChange change) {
+    public static dev.quorumgate.proto.admin.QuorumChange toProto(QuorumChange change) {
         return dev.quorumgate.proto.admin.QuorumChange.newBuilder()
-                .setBefore(message(change.before()))
-                .setAfter(message(change.after()))
+                .setBefore(toProto(change.before()))
+                .setAfter(toProto(change.after()))
                 .addAllVotersAfter(change.votersAfter())
                 .build();
     }

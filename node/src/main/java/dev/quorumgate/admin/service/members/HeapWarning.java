@@ -15,24 +15,24 @@ import java.util.function.LongSupplier;
  */
 record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
     /** Returns the warning for a joining node, or an empty string if its heap is large enough or was not reported. */
-    String about(Member node) {
-        return admin.reportOf(node, 0, MemberPoll.TIME)
+    String checkNode(Member node) {
+        return admin.fetchReport(node, 0, MemberPoll.TIMEOUT)
                 .thenApply(report ->
-                        report.heap().map(heap -> text(node, heap.plan())).orElse(""))
+                        report.heap().map(heap -> formatWarning(node, heap.budgets())).orElse(""))
                 .exceptionally(failure -> "")
                 .join();
     }
 
-    private String text(Member node, HeapBudgets plan) {
+    private String formatWarning(Member node, HeapBudgets budgets) {
         long before = trashBytes.getAsLong();
-        long after = plan.bytesOf(HeapBudgets.Part.TRASH);
+        long after = budgets.budgetOf(HeapBudgets.Component.TRASH);
         // Tolerate 1%, because machines of the same size have slightly different heaps.
         if (after >= before - before / 100) {
             return "";
         }
-        return node.name() + " has a heap of only " + ByteCount.text(plan.heapBytes())
-                + ". With it, the trash of all members shrinks from " + ByteCount.text(before) + " to "
-                + ByteCount.text(after)
+        return node.name() + " has a heap of only " + ByteCount.format(budgets.heapBytes())
+                + ". With it, the trash of all members shrinks from " + ByteCount.format(before) + " to "
+                + ByteCount.format(after)
                 + ", and drops the oldest deletions that do not fit."
                 + " The space for OTLP senders and idempotency keys may shrink too. Give the node more memory ("
                 + Alarm.HEAP_SETTING + ")";

@@ -16,34 +16,34 @@ import java.util.regex.Pattern;
  * @param flags the local node's flags, except node-specific flags
  */
 record JoinCommandLine(Member self, List<String> flags) {
-    private static final String LISTEN = "--web.listen-address=";
-    private static final String URL = "--web.external-url=";
+    private static final String LISTEN_FLAG = "--web.listen-address=";
+    private static final String EXTERNAL_URL_FLAG = "--web.external-url=";
 
     /** Matches a flag whose value is an address or a URL. */
-    private static final Pattern ADDRESS =
+    private static final Pattern ADDRESS_FLAG =
             Pattern.compile("(?<before>[^=]+=(\\w+://)?)(?<host>\\[[^]]*]|[^:/]*)(?<port>:\\d+)?(?<after>.*)");
 
     /**
      * Returns the command line that starts the given node.
      *
-     * @param join the complete {@code --cluster.join} flag
+     * @param joinFlag the complete {@code --cluster.join} flag
      */
-    String of(Member node, String join) {
-        List<String> line = new ArrayList<>(List.of("--cluster.node-id=" + node.name(), join));
-        line.addAll(addresses(node));
-        if (sharesMachine(node) && flags.stream().noneMatch(flag -> flag.startsWith(LISTEN))) {
-            line.add(LISTEN + ":HTTP_PORT");
+    String build(Member node, String joinFlag) {
+        List<String> arguments = new ArrayList<>(List.of("--cluster.node-id=" + node.name(), joinFlag));
+        arguments.addAll(buildAddressFlags(node));
+        if (isOnSameHost(node) && flags.stream().noneMatch(flag -> flag.startsWith(LISTEN_FLAG))) {
+            arguments.add(LISTEN_FLAG + ":HTTP_PORT");
         }
-        flags.stream().map(flag -> adapted(flag, node)).distinct().forEach(line::add);
-        line.add("--storage.path=EMPTY_FOLDER");
-        return new ServeCommandLine(line).toString();
+        flags.stream().map(flag -> adaptWebAddressFlag(flag, node)).distinct().forEach(arguments::add);
+        arguments.add("--storage.path=EMPTY_FOLDER");
+        return new ServeCommandLine(arguments).toString();
     }
 
     /**
      * Returns the node's Raft and admin address flags. Only a loopback node gets listen addresses, because a host name
      * may resolve to loopback on its own machine.
      */
-    private static List<String> addresses(Member node) {
+    private static List<String> buildAddressFlags(Member node) {
         String advertised = "--cluster.advertise-address=" + node.raftAddress();
         if (Member.isLoopback(node.host())) {
             return List.of(
@@ -60,28 +60,28 @@ record JoinCommandLine(Member self, List<String> flags) {
      * Rewrites a flag that contains the local node's HTTP address for the new node. A load balancer's URL is kept,
      * because all nodes share it.
      */
-    private String adapted(String flag, Member node) {
-        Matcher address = ADDRESS.matcher(flag);
-        if (!(flag.startsWith(LISTEN) || flag.startsWith(URL)) || !address.matches()) {
+    private String adaptWebAddressFlag(String flag, Member node) {
+        Matcher address = ADDRESS_FLAG.matcher(flag);
+        if (!(flag.startsWith(LISTEN_FLAG) || flag.startsWith(EXTERNAL_URL_FLAG)) || !address.matches()) {
             return flag;
         }
         String host = address.group("host");
-        boolean isOwnHost = host.equals(hostOf(self));
-        if (flag.startsWith(URL) && !isOwnHost) {
+        boolean isSelfHost = host.equals(hostOf(self));
+        if (flag.startsWith(EXTERNAL_URL_FLAG) && !isSelfHost) {
             return flag;
         }
-        boolean isOnEachMachine = host.matches("|0\\.0\\.0\\.0|\\[::1?]|localhost|127\\..*");
+        boolean isWildcardOrLoopback = host.matches("|0\\.0\\.0\\.0|\\[::1?]|localhost|127\\..*");
         String newHost = "ITS_HOST";
-if (isOwnHost) {
+if (isSelfHost) {
 newHost = hostOf(node);
-} else if (isOnEachMachine || sharesMachine(node)) {
+} else if (isWildcardOrLoopback || isOnSameHost(node)) {
 newHost = host;
 }
-        String port = sharesMachine(node) ? ":HTTP_PORT" : Objects.requireNonNullElse(address.group("port"), "");
+        String port = isOnSameHost(node) ? ":HTTP_PORT" : Objects.requireNonNullElse(address.group("port"), "");
         return address.group("before") + newHost + port + address.group("after");
     }
 
-    private boolean sharesMachine(Member node) {
+    private boolean isOnSameHost(Member node) {
         return hostOf(node).equals(hostOf(self));
     }
 

@@ -27,21 +27,21 @@ import java.util.stream.Collectors;
 final class JoiningNodeFinder {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[[^\\]]+\\]|[^:\\[\\]]+):\\d{1,5}");
-    private static final long CHECK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
-    private static final int RANDOM = 4;
+    private static final int RANDOM_UUID_VERSION = 4;
 
     /** Longer than Kubernetes DNS keeps returning a pod's previous address, or no address. */
-    private static final Duration DNS_CACHE = Duration.ofSeconds(45);
+    private static final Duration DNS_STALENESS_MAX = Duration.ofSeconds(45);
 
     private final Membership membership;
-    private final JoinCommandLine start;
+    private final JoinCommandLine commandLine;
     private final Function<Member, String> warnings;
 
-    JoiningNodeFinder(Membership membership, JoinCommandLine start, Function<Member, String> warnings) {
+    JoiningNodeFinder(Membership membership, JoinCommandLine commandLine, Function<Member, String> warnings) {
         this.warnings = warnings;
         this.membership = membership;
-        this.start = start;
+        this.commandLine = commandLine;
     }
 
     /**
@@ -49,32 +49,32 @@ final class JoiningNodeFinder {
      *
      * @throws io.grpc.StatusRuntimeException if the name or an address is invalid
      */
-    static void check(MemberAddress wanted) {
-        if (!NAME.matcher(wanted.getName()).matches()) {
-            throw GrpcErrors.invalid("'" + wanted.getName() + "' is not a valid member name");
+    static void validateAddress(MemberAddress requested) {
+        if (!NAME.matcher(requested.getName()).matches()) {
+            throw GrpcErrors.invalidArgument("'" + requested.getName() + "' is not a valid member name");
         }
-        for (String address : List.of(wanted.getRaftAddress(), wanted.getAdminAddress())) {
+        for (String address : List.of(requested.getRaftAddress(), requested.getAdminAddress())) {
             if (!ADDRESS.matcher(address).matches()) {
-                throw GrpcErrors.invalid("'" + address + "' is not a valid address; expected HOST:PORT");
+                throw GrpcErrors.invalidArgument("'" + address + "' is not a valid address; expected HOST:PORT");
             }
         }
     }
 
-    static boolean isAt(Member member, MemberAddress wanted) {
-        return member.name().equals(wanted.getName())
-                && member.raftAddress().equals(wanted.getRaftAddress())
-                && member.adminAddress().equals(wanted.getAdminAddress());
+    static boolean hasNameAndAddresses(Member member, MemberAddress requested) {
+        return member.name().equals(requested.getName())
+                && member.raftAddress().equals(requested.getRaftAddress())
+                && member.adminAddress().equals(requested.getAdminAddress());
     }
 
     /**
      * Returns a member with a placeholder ID, because the real ID depends on the node's data directory and is not yet
      * known.
      */
-    static Member placeholder(MemberAddress wanted) {
+    static Member placeholderMember(MemberAddress requested) {
         return new Member(
-                new NodeId(wanted.getName(), Optional.of("00000000")),
-                wanted.getRaftAddress(),
-                wanted.getAdminAddress());
+                new NodeId(requested.getName(), Optional.of("00000000")),
+                requested.getRaftAddress(),
+                requested.getAdminAddress());
     }
 
     /**
@@ -82,22 +82,22 @@ final class JoiningNodeFinder {
      * node, or an empty string for other clusters. Without the flag, the first node would bootstrap a new cluster after
      * losing its data.
      */
-    String noteOnTheFirst(String clusterId, ClusterConfiguration members) {
+    String firstNodeJoinAdvice(String clusterId, ClusterConfiguration members) {
         // Only a single node chooses a random cluster ID. Several initial members derive the ID together.
-        boolean beganAlone = UUID.fromString(clusterId).version() == RANDOM;
-        return members.all().stream()
-                .filter(member -> beganAlone && member.id().suffix().isEmpty())
+        boolean bootstrappedAlone = UUID.fromString(clusterId).version() == RANDOM_UUID_VERSION;
+        return members.allMembers().stream()
+                .filter(member -> bootstrappedAlone && member.id().suffix().isEmpty())
                 .findFirst()
                 .map(first -> first.name()
                         + " was bootstrapped as a single node. Add this flag to its startup flags,"
                         + " or it will bootstrap an empty cluster if its data is lost: "
-                        + joining(members.all().stream()
+                        + formatJoinFlag(members.allMembers().stream()
                                 .filter(member -> !member.equals(first))
                                 .toList()))
                 .orElse("");
     }
 
-    private static String joining(List<Member> others) {
+    private static String formatJoinFlag(List<Member> others) {
         return "--cluster.join=" + others.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }
 
@@ -106,26 +106,26 @@ final class JoiningNodeFinder {
      * or if the node is not waiting yet. Callers resend the message once the node is waiting, because only then is its
      * heap warning known.
      */
-    MemberProgress awaited(MemberAddress wanted, List<Member> members, QuorumChange quorum, boolean isDryRun) {
-        Optional<JoiningNode> found = find(wanted);
-        return ProgressMessages.awaited(
-                        wanted, isDryRun || found.isEmpty() ? startCommand(wanted, members) : "", quorum)
+    MemberProgress buildWaitingProgress(MemberAddress requested, List<Member> members, QuorumChange quorum, boolean isDryRun) {
+        Optional<JoiningNode> found = find(requested);
+        return ProgressMessages.buildWaitingForNode(
+                        requested, isDryRun || found.isEmpty() ? buildStartCommand(requested, members) : "", quorum)
                 .toBuilder()
                 .setWarning(found.map(JoiningNode::node).map(warnings).orElse(""))
                 .build();
     }
 
-    String startCommand(MemberAddress wanted, List<Member> members) {
-        return start.of(placeholder(wanted), joining(members));
+    String buildStartCommand(MemberAddress requested, List<Member> members) {
+        return commandLine.build(placeholderMember(requested), formatJoinFlag(members));
     }
 
     /**
      * Returns the joining node with the requested name and addresses, or empty if no matching node is ready to be
      * added.
      */
-    Optional<JoiningNode> find(MemberAddress wanted) {
-        return membership.waiting().stream()
-                .filter(each -> isAt(each.node(), wanted) && each.isReady())
+    Optional<JoiningNode> find(MemberAddress requested) {
+        return membership.joiningNodes().stream()
+                .filter(each -> hasNameAndAddresses(each.node(), requested) && each.isReady())
                 .findFirst();
     }
 
@@ -134,27 +134,27 @@ final class JoiningNodeFinder {
      *
      * @throws io.grpc.StatusRuntimeException if the node does not appear in time
      */
-    JoiningNode await(MemberAddress wanted, long waitMillis, CallDeadline deadline, List<Member> members)
+    JoiningNode awaitNode(MemberAddress requested, long waitMillis, CallDeadline deadline, List<Member> members)
             throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        long missed = System.nanoTime();
+        long waitEndNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
+        long lastAbsentNanos = System.nanoTime();
         while (true) {
             if (Context.current().isCancelled()) {
                 // After Ctrl-C, an operator does not expect a membership change.
                 throw new CancellationException("the client disconnected; nothing was changed");
             }
-            Optional<JoiningNode> found = find(wanted);
+            Optional<JoiningNode> found = find(requested);
             if (found.isEmpty()) {
-                missed = System.nanoTime();
-            } else if (end - System.nanoTime() <= 0
-                    || System.nanoTime() - missed > DNS_CACHE.toNanos()
-                    || !mayHaveAnOldAddress(found.get().node())) {
+                lastAbsentNanos = System.nanoTime();
+            } else if (waitEndNanos - System.nanoTime() <= 0
+                    || System.nanoTime() - lastAbsentNanos > DNS_STALENESS_MAX.toNanos()
+                    || !mayHaveStaleDnsRecord(found.get().node())) {
                 return found.get();
             }
-            if (found.isEmpty() && (end - System.nanoTime() <= 0 || deadline.isOver())) {
-                throw GrpcErrors.notFound(notFound(wanted, members));
+            if (found.isEmpty() && (waitEndNanos - System.nanoTime() <= 0 || deadline.isExpired())) {
+                throw GrpcErrors.notFound(formatNotFoundMessage(requested, members));
             }
-            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
@@ -162,38 +162,38 @@ final class JoiningNodeFinder {
      * Returns whether the node has a DNS name at which its Raft port is unreachable. A new node can reach the leader
      * before its DNS record is updated.
      */
-    private static boolean mayHaveAnOldAddress(Member node) {
-        boolean isName = !Member.isLoopback(node.host())
-                && AddressRange.literal(node.host()).isEmpty();
-        return isName
-                && PortCheck.problem(node.raftAddress(), CONNECT_TIMEOUT).join().isPresent();
+    private static boolean mayHaveStaleDnsRecord(Member node) {
+        boolean isDnsName = !Member.isLoopback(node.host())
+                && AddressRange.parseIpLiteral(node.host()).isEmpty();
+        return isDnsName
+                && PortCheck.findConnectError(node.raftAddress(), CONNECT_TIMEOUT).join().isPresent();
     }
 
-    private String notFound(MemberAddress wanted, List<Member> members) {
-        Optional<Member> elsewhere = membership.waiting().stream()
+    private String formatNotFoundMessage(MemberAddress requested, List<Member> members) {
+        Optional<Member> sameNameNode = membership.joiningNodes().stream()
                 .map(JoiningNode::node)
-                .filter(node -> node.name().equals(wanted.getName()))
+                .filter(node -> node.name().equals(requested.getName()))
                 .findFirst();
-        if (elsewhere.isPresent()) {
-            return "a node is waiting as " + elsewhere.get().brief() + ", not at " + wanted.getRaftAddress() + " and "
-                    + wanted.getAdminAddress() + "; specify the waiting node's addresses";
+        if (sameNameNode.isPresent()) {
+            return "a node is waiting as " + sameNameNode.get().toShortString() + ", not at " + requested.getRaftAddress() + " and "
+                    + requested.getAdminAddress() + "; specify the waiting node's addresses";
         }
-        String others = membership.waiting().stream()
-                .map(each -> "quorumgate " + JoiningNode.commandFor(each.node(), members))
+        String addCommands = membership.joiningNodes().stream()
+                .map(each -> "quorumgate " + JoiningNode.buildAddOrReplaceCommand(each.node(), members))
                 .collect(Collectors.joining("; "));
-        if (!others.isEmpty()) {
-            return "no waiting node is named " + wanted.getName() + ". To add the waiting nodes: " + others
-                    + ". To start another one: " + startCommand(wanted, members);
+        if (!addCommands.isEmpty()) {
+            return "no waiting node is named " + requested.getName() + ". To add the waiting nodes: " + addCommands
+                    + ". To start another one: " + buildStartCommand(requested, members);
         }
-        return PortCheck.problem(wanted.getAdminAddress(), CONNECT_TIMEOUT)
+        return PortCheck.findConnectError(requested.getAdminAddress(), CONNECT_TIMEOUT)
                         .join()
                         .isEmpty()
-                ? "a node is running at " + wanted.getAdminAddress() + ", but has not asked to be added. It needs "
-                        + joining(members)
+                ? "a node is running at " + requested.getAdminAddress() + ", but has not asked to be added. It needs "
+                        + formatJoinFlag(members)
                         + ", and must reach that port. Its log and 'quorumgate doctor' on its machine show what it is waiting for"
-                : wanted.getName() + " is not waiting to be added, and the leader cannot connect to "
-                        + wanted.getAdminAddress()
+                : requested.getName() + " is not waiting to be added, and the leader cannot connect to "
+                        + requested.getAdminAddress()
                         + ". If it is running, its log shows what it is waiting for. Otherwise start it with: "
-                        + startCommand(wanted, members);
+                        + buildStartCommand(requested, members);
     }
 }

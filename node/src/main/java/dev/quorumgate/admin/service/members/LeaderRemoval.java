@@ -4,7 +4,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 
@@ -20,17 +20,17 @@ final class LeaderRemoval {
      * @throws NotLeaderException after a successful transfer, so that the RPC is retried on the new leader
      */
     static void transferLeadership(
-            ClusterAdmin admin, Member removed, MembershipSafetyCheck guard, CallDeadline deadline) throws Exception {
+            ClusterAdmin admin, Member removed, MembershipSafetyCheck safetyCheck, CallDeadline deadline) throws Exception {
         if (!removed.id().equals(admin.self().id())) {
             return;
         }
-        NodeId next = guard.nextLeader(removed)
-                .orElseThrow(() -> new RefusedException(
+        NodeId successor = safetyCheck.findNextLeader(removed)
+                .orElseThrow(() -> new UnsafeOperationException(
                         removed.name() + " is the leader, and no other voter can take over",
                         Optional.empty(),
                         "repair the other members first: quorumgate status",
                         false));
-        Member leader = deadline.await(admin.transferLeadership(next, deadline.left()));
+        Member leader = deadline.await(admin.transferLeadership(successor, deadline.remaining()));
         throw new NotLeaderException(leader.name() + " is now the leader");
     }
 }

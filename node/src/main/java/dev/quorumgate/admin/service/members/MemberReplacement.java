@@ -20,43 +20,43 @@ import java.util.function.Predicate;
  * </ul>
  *
  * @param oldMember the member to replace, or empty if it has already been removed
- * @param votes true if the old member was a voter
+ * @param replacesVoter true if the old member was a voter
  */
-record MemberReplacement(Optional<Member> oldMember, Member newMember, boolean votes) {
+record MemberReplacement(Optional<Member> oldMember, Member newMember, boolean replacesVoter) {
     /** Returns the configuration after the next step, or empty if the replacement is complete. */
-    Optional<ClusterConfiguration> next(ClusterConfiguration now, Predicate<NodeId> isHealthy) {
-        boolean isIn = now.has(newMember.id());
-        boolean mustVote = votes && !now.isVoter(newMember.id());
-        Optional<Member> old = oldMember.filter(member -> now.has(member.id()));
+    Optional<ClusterConfiguration> nextConfiguration(ClusterConfiguration current, Predicate<NodeId> isHealthy) {
+        boolean isAdded = current.hasMember(newMember.id());
+        boolean needsPromotion = replacesVoter && !current.isVoter(newMember.id());
+        Optional<Member> old = oldMember.filter(member -> current.hasMember(member.id()));
         if (old.isEmpty()) {
-            if (!isIn) {
-return Optional.of(withNewMember(now));
+            if (!isAdded) {
+return Optional.of(withNewMember(current));
 }
-return mustVote ? Optional.of(now.promoting(newMember)) : Optional.empty();
+return needsPromotion ? Optional.of(current.withMemberPromoted(newMember)) : Optional.empty();
         }
-        if (isIn) {
+        if (isAdded) {
             return Optional.of(
-                    mustVote && isHealthy.test(old.get().id()) ? now.promoting(newMember) : now.without(old.get()));
+                    needsPromotion && isHealthy.test(old.get().id()) ? current.withMemberPromoted(newMember) : current.withoutMember(old.get()));
         }
-        if (!votes) {
-            return Optional.of(now.replacing(old.get(), newMember));
+        if (!replacesVoter) {
+            return Optional.of(current.withMemberReplaced(old.get(), newMember));
         }
-        return Optional.of(removesOldFirst() ? now.without(old.get()) : now.adding(newMember));
+        return Optional.of(mustRemoveOldMemberFirst() ? current.withoutMember(old.get()) : current.withNonVoter(newMember));
     }
 
     /** Returns whether the old member must be removed before the new member is added, regardless of its health. */
-    boolean removesOldFirst() {
-        return votes
+    boolean mustRemoveOldMemberFirst() {
+        return replacesVoter
                 && oldMember.filter(old -> old.name().equals(newMember.name())).isPresent();
     }
 
     /** Returns the configuration after the last step of the replacement. */
-    ClusterConfiguration target(ClusterConfiguration now) {
-        ClusterConfiguration rest = oldMember.map(now::without).orElse(now).without(newMember);
-        return now.isVoter(newMember.id()) ? rest.addingVoter(newMember) : withNewMember(rest);
+    ClusterConfiguration finalConfiguration(ClusterConfiguration current) {
+        ClusterConfiguration otherMembers = oldMember.map(current::withoutMember).orElse(current).withoutMember(newMember);
+        return current.isVoter(newMember.id()) ? otherMembers.withVoter(newMember) : withNewMember(otherMembers);
     }
 
-    private ClusterConfiguration withNewMember(ClusterConfiguration rest) {
-        return votes ? rest.addingVoter(newMember) : rest.adding(newMember);
+    private ClusterConfiguration withNewMember(ClusterConfiguration otherMembers) {
+        return replacesVoter ? otherMembers.withVoter(newMember) : otherMembers.withNonVoter(newMember);
     }
 }

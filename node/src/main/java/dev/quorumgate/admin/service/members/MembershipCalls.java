@@ -9,7 +9,7 @@ import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.AddMemberRequest;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -27,9 +27,9 @@ import java.util.function.LongSupplier;
 public final class MembershipCalls {
     private final ClusterAdmin admin;
 
-    private final JoiningNodeFinder newNodes;
-    private final MembershipChangeRunner changes;
-    private final ReplaceCall replacing;
+    private final JoiningNodeFinder nodeFinder;
+    private final MembershipChangeRunner changeRunner;
+    private final ReplaceCall replaceCall;
 
     /**
      * Creates the membership RPC handlers.
@@ -38,92 +38,92 @@ public final class MembershipCalls {
      */
     public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags, LongSupplier trashBytes) {
         this.admin = admin;
-        this.newNodes = new JoiningNodeFinder(
-                membership, new JoinCommandLine(admin.self(), flags), new HeapWarning(admin, trashBytes)::about);
-        this.changes = new MembershipChangeRunner(membership);
-        this.replacing = new ReplaceCall(admin, membership, newNodes);
+        this.nodeFinder = new JoiningNodeFinder(
+                membership, new JoinCommandLine(admin.self(), flags), new HeapWarning(admin, trashBytes)::checkNode);
+        this.changeRunner = new MembershipChangeRunner(membership);
+        this.replaceCall = new ReplaceCall(admin, membership, nodeFinder);
     }
 
     public void add(AddMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
-        MemberAddress wanted = request.getMember();
-        JoiningNodeFinder.check(wanted);
+        MemberAddress requested = request.getMember();
+        JoiningNodeFinder.validateAddress(requested);
         ClusterConfiguration before = admin.configuration();
-        if (isMember(before, wanted, deadline, out)) {
+        if (respondIfAlreadyMember(before, requested, deadline, out)) {
             return;
         }
-        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
-        Member placeholder = JoiningNodeFinder.placeholder(wanted);
-        guard.requireReachable(placeholder);
-        guard.requireNonVotersToAnswer(placeholder);
+        MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        Member placeholder = JoiningNodeFinder.placeholderMember(requested);
+        safetyCheck.requireVotersReachableFrom(placeholder);
+        safetyCheck.requireResponsiveNonVoters(placeholder);
         QuorumChange quorum =
-                guard.judge("adding " + wanted.getName(), before, before.adding(placeholder), Optional.empty());
-        out.send(newNodes.awaited(wanted, before.all(), quorum, request.getDryRun()));
+                safetyCheck.evaluateChange("adding " + requested.getName(), before, before.withNonVoter(placeholder), Optional.empty());
+        out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, request.getDryRun()));
         if (request.getDryRun()) {
             return;
         }
-        JoiningNode waiting = newNodes.await(wanted, request.getWaitMillis(), deadline, before.all());
-        if (waiting.previousId().isPresent()) {
-            throw new RefusedException(
-                    wanted.getName() + " was a member at another address, and is waiting to rejoin with its data",
+        JoiningNode joiningNode = nodeFinder.awaitNode(requested, request.getWaitMillis(), deadline, before.allMembers());
+        if (joiningNode.previousId().isPresent()) {
+            throw new UnsafeOperationException(
+                    requested.getName() + " was a member at another address, and is waiting to rejoin with its data",
                     Optional.empty(),
-                    "quorumgate member replace " + waiting.previousId().get().name() + " " + waiting.node(),
+                    "quorumgate member replace " + joiningNode.previousId().get().name() + " " + joiningNode.node(),
                     false);
         }
-        out.send(newNodes.awaited(wanted, before.all(), quorum, false));
+        out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
         ClusterConfiguration from = admin.configuration();
-        if (isMember(from, wanted, deadline, out)) {
+        if (respondIfAlreadyMember(from, requested, deadline, out)) {
             return; // another operator added the node in the meantime
         }
-        ClusterConfiguration to = from.adding(waiting.node());
-        long index = changes.run(from, to, "adding " + waiting.node(), waiting.node(), deadline, out);
-        String note = newNodes.noteOnTheFirst(admin.clusterId(), to);
-        out.send(ProgressMessages.done(
-                waiting.node(), index, quorum, note.isEmpty() ? quorum.note().orElse("") : note));
+        ClusterConfiguration to = from.withNonVoter(joiningNode.node());
+        long index = changeRunner.run(from, to, "adding " + joiningNode.node(), joiningNode.node(), deadline, out);
+        String note = nodeFinder.firstNodeJoinAdvice(admin.clusterId(), to);
+        out.send(ProgressMessages.buildCompleted(
+                joiningNode.node(), index, quorum, note.isEmpty() ? quorum.voterCountHint().orElse("") : note));
     }
 
     public MembershipReply promote(PromoteMemberRequest request, CallDeadline deadline) throws Exception {
         ClusterConfiguration from = admin.configuration();
-        Member member = member(from, request.getName());
+        Member member = requireMember(from, request.getName());
         if (from.isVoter(member.id())) {
-            return reply(from.index()).setNothingToDo(true).build();
+            return newReplyBuilder(from.index()).setNothingToDo(true).build();
         }
-        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
-        guard.requireCaughtUp(member);
-        ClusterConfiguration to = from.promoting(member);
-        QuorumChange quorum = guard.judge("promoting " + member.name(), from, to, Optional.empty());
-        return change(from, to, "promoting " + member.name(), quorum, request.getDryRun(), deadline);
+        MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        safetyCheck.requireCaughtUp(member);
+        ClusterConfiguration to = from.withMemberPromoted(member);
+        QuorumChange quorum = safetyCheck.evaluateChange("promoting " + member.name(), from, to, Optional.empty());
+        return changeConfiguration(from, to, "promoting " + member.name(), quorum, request.getDryRun(), deadline);
     }
 
     public MembershipReply remove(RemoveMemberRequest request, CallDeadline deadline) throws Exception {
         ClusterConfiguration from = admin.configuration();
-        Member member = member(from, request.getName());
-        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
-        ClusterConfiguration to = from.without(member);
-        QuorumChange quorum = guard.judge("removing " + member.name(), from, to, Optional.empty());
+        Member member = requireMember(from, request.getName());
+        MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        ClusterConfiguration to = from.withoutMember(member);
+        QuorumChange quorum = safetyCheck.evaluateChange("removing " + member.name(), from, to, Optional.empty());
         if (!request.getDryRun()) {
-            LeaderRemoval.transferLeadership(admin, member, guard, deadline);
+            LeaderRemoval.transferLeadership(admin, member, safetyCheck, deadline);
         }
-        return change(from, to, "removing " + member.name(), quorum, request.getDryRun(), deadline);
+        return changeConfiguration(from, to, "removing " + member.name(), quorum, request.getDryRun(), deadline);
     }
 
     public void replace(ReplaceMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
-        replacing.replace(request, deadline, out);
+        replaceCall.replace(request, deadline, out);
     }
 
-    private MembershipReply change(
+    private MembershipReply changeConfiguration(
             ClusterConfiguration from,
             ClusterConfiguration to,
-            String why,
+            String description,
             QuorumChange quorum,
             boolean isDryRun,
             CallDeadline deadline)
             throws Exception {
-        long index = isDryRun ? from.index() : deadline.await(changes.start(from, to, why, progress -> {}));
-        return reply(index)
-                .setQuorum(QuorumMessages.message(quorum))
-                .setNote(quorum.note().orElse(""))
+        long index = isDryRun ? from.index() : deadline.await(changeRunner.start(from, to, description, progress -> {}));
+        return newReplyBuilder(index)
+                .setQuorum(QuorumMessages.toProto(quorum))
+                .setNote(quorum.voterCountHint().orElse(""))
                 .build();
     }
 
@@ -133,34 +133,34 @@ public final class MembershipCalls {
      * @throws io.grpc.StatusRuntimeException if the member with the requested name has different addresses, or a
      *     joining node is waiting to replace it
      */
-    private boolean isMember(
+    private boolean respondIfAlreadyMember(
             ClusterConfiguration members,
-            MemberAddress wanted,
+            MemberAddress requested,
             CallDeadline deadline,
             FlowControlledStream<MemberProgress> out)
             throws InterruptedException {
-        Optional<Member> known = members.named(wanted.getName());
-        if (known.isEmpty()) {
+        Optional<Member> existing = members.findByName(requested.getName());
+        if (existing.isEmpty()) {
             return false;
         }
-        if (!JoiningNodeFinder.isAt(known.get(), wanted)
-                || newNodes.find(wanted).isPresent()) {
+        if (!JoiningNodeFinder.hasNameAndAddresses(existing.get(), requested)
+                || nodeFinder.find(requested).isPresent()) {
             throw Status.ALREADY_EXISTS
-                    .withDescription(wanted.getName() + " is a member at "
-                            + known.get() + "; to replace it: quorumgate member replace "
-                            + wanted.getName() + " "
-                            + JoiningNodeFinder.placeholder(wanted))
+                    .withDescription(requested.getName() + " is a member at "
+                            + existing.get() + "; to replace it: quorumgate member replace "
+                            + requested.getName() + " "
+                            + JoiningNodeFinder.placeholderMember(requested))
                     .asRuntimeException();
         }
-        out.send(ProgressMessages.nothingToDo(known.get(), members, MembershipSafetyCheck.of(admin, "", deadline)));
+        out.send(ProgressMessages.buildNothingToDo(existing.get(), members, MembershipSafetyCheck.of(admin, "", deadline)));
         return true;
     }
 
-    private static Member member(ClusterConfiguration members, String name) {
-        return members.named(name).orElseThrow(() -> GrpcErrors.noMember(members, name));
+    private static Member requireMember(ClusterConfiguration members, String name) {
+        return members.findByName(name).orElseThrow(() -> GrpcErrors.memberNotFound(members, name));
     }
 
-    private static MembershipReply.Builder reply(long index) {
+    private static MembershipReply.Builder newReplyBuilder(long index) {
         return MembershipReply.newBuilder().setConfigurationIndex(index);
     }
 }

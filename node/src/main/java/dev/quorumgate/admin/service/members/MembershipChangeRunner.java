@@ -33,52 +33,52 @@ final class MembershipChangeRunner {
     long run(
             ClusterConfiguration from,
             ClusterConfiguration to,
-            String why,
+            String description,
             Member added,
             CallDeadline deadline,
             FlowControlledStream<MemberProgress> out)
             throws Exception {
-        AtomicReference<@Nullable ChangeProgress> latest = new AtomicReference<>();
-        CompletableFuture<Long> changed = start(from, to, why, latest::set);
-        while (!isDone(changed)) {
-            ChangeProgress now = latest.getAndSet(null);
-            if (now != null) {
-                send(ProgressMessages.of(now, added), out);
+        AtomicReference<@Nullable ChangeProgress> latestProgress = new AtomicReference<>();
+        CompletableFuture<Long> change = start(from, to, description, latestProgress::set);
+        while (!pollCompletion(change)) {
+            ChangeProgress progress = latestProgress.getAndSet(null);
+            if (progress != null) {
+                sendProgress(ProgressMessages.of(progress, added), out);
             }
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 throw new TimeoutException("the change continues; to see the result: quorumgate member list");
             }
         }
-        return deadline.await(changed); // throws if the change failed
+        return deadline.await(change); // throws if the change failed
     }
 
     /** Starts a membership change, and writes its eventual result to the audit log. */
     CompletableFuture<Long> start(
-            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
+            ClusterConfiguration from, ClusterConfiguration to, String description, Consumer<ChangeProgress> progress) {
         Actor operator = OperatorIdentity.current();
-        CompletableFuture<Long> changed = membership.change(from, to, why, progress);
+        CompletableFuture<Long> change = membership.changeConfiguration(from, to, description, progress);
         Futures.whenDone(
-                changed,
+                change,
                 (index, failure) -> AuditLog.write(
                         operator,
-                        new AuditLog.Action("members", why),
+                        new AuditLog.Action("members", description),
                         failure == null ? AuditLog.DONE : AuditLog.UNKNOWN,
-                        to.all().size()));
-        return changed;
+                        to.allMembers().size()));
+        return change;
     }
 
-    private static void send(MemberProgress progress, FlowControlledStream<MemberProgress> out)
+    private static void sendProgress(MemberProgress progress, FlowControlledStream<MemberProgress> out)
             throws InterruptedException {
         try {
             out.send(progress);
-        } catch (FlowControlledStream.NobodyListensException e) {
+        } catch (FlowControlledStream.CallAbandonedException e) {
             // The remaining steps must run even if the client has disconnected.
         }
     }
 
-    private static boolean isDone(CompletableFuture<Long> changed) throws InterruptedException {
+    private static boolean pollCompletion(CompletableFuture<Long> change) throws InterruptedException {
         try {
-            changed.get(REPORT_MILLIS, TimeUnit.MILLISECONDS);
+            change.get(REPORT_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
             return true;

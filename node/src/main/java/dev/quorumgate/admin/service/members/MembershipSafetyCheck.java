@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumChange;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.config.Machine;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * changes by passing the cluster ID.
  */
 final class MembershipSafetyCheck {
-    private static final Duration CONTACT_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(2);
     private static final long LAG_MAX = 1000;
 
     private final ClusterAdmin admin;
@@ -45,9 +45,9 @@ final class MembershipSafetyCheck {
      */
     static MembershipSafetyCheck of(ClusterAdmin admin, String forceClusterId, CallDeadline deadline) {
         if (!forceClusterId.isEmpty() && !forceClusterId.equals(admin.clusterId())) {
-            throw GrpcErrors.invalid("'" + forceClusterId + "' is not the id of this cluster");
+            throw GrpcErrors.invalidArgument("'" + forceClusterId + "' is not the id of this cluster");
         }
-        return new MembershipSafetyCheck(admin, MemberPoll.ask(admin, deadline), !forceClusterId.isEmpty());
+        return new MembershipSafetyCheck(admin, MemberPoll.collectReports(admin, deadline), !forceClusterId.isEmpty());
     }
 
     /**
@@ -55,27 +55,27 @@ final class MembershipSafetyCheck {
      *
      * @param action describes the change in the error message, for example {@code removing n2}
      * @param added the new member, if any, which counts as healthy because it catches up first
-     * @throws RefusedException if the change is not safe
+     * @throws UnsafeOperationException if the change is not safe
      */
-    QuorumChange judge(String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
-            throws RefusedException {
+    QuorumChange evaluateChange(String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
+            throws UnsafeOperationException {
         Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
         QuorumChange change = QuorumChange.of(from, to, isHealthy);
-        requireMajorityAfterStops(action, from, to, isHealthy);
-        boolean passes = change.verdict() == QuorumChange.Verdict.SAFE || (isForced && change.mayBeForced());
-        if (!passes) {
-            throw new RefusedException(
-                    refusal(action, change), Optional.of(change), instead(from, change), change.mayBeForced());
+        requireQuorumAfterStops(action, from, to, isHealthy);
+        boolean isAllowed = change.evaluateRisk() == QuorumChange.Risk.SAFE || (isForced && change.canBeForced());
+        if (!isAllowed) {
+            throw new UnsafeOperationException(
+                    formatRefusal(action, change), Optional.of(change), suggestAlternative(from, change), change.canBeForced());
         }
         return change;
     }
 
     /** Rejects a change if the new quorum would depend on voters that have permission to stop. */
-    private void requireMajorityAfterStops(
+    private void requireQuorumAfterStops(
             String action, ClusterConfiguration from, ClusterConfiguration to, Predicate<NodeId> isHealthy)
-            throws RefusedException {
+            throws UnsafeOperationException {
         Predicate<NodeId> mayStop =
-                id -> view.of(id).filter(NodeReport::mayStop).isPresent();
+                id -> view.reportOf(id).filter(NodeReport::isStopPending).isPresent();
         Optional<String> stopping = to.voters().stream()
                 .filter(voter -> mayStop.test(voter.id()))
                 .map(Member::name)
@@ -84,27 +84,27 @@ final class MembershipSafetyCheck {
             return;
         }
         QuorumChange change = QuorumChange.of(from, to, isHealthy.and(mayStop.negate()));
-        if (change.verdict() == QuorumChange.Verdict.LOSES) {
-            throw new RefusedException(
-                    stopping.get() + " may stop at any moment, so " + refusal(action, change),
+        if (change.evaluateRisk() == QuorumChange.Risk.LOSES) {
+            throw new UnsafeOperationException(
+                    stopping.get() + " may stop at any moment, so " + formatRefusal(action, change),
                     Optional.of(change),
                     "restart it first, or revoke its permission to stop: quorumgate undrain " + stopping.get(),
                     true);
         }
     }
 
-    private static String refusal(String action, QuorumChange change) {
-        return action + " leaves " + count(change.after().voters(), "voter")
+    private static String formatRefusal(String action, QuorumChange change) {
+        return action + " leaves " + formatCount(change.after().voters(), "voter")
                 + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
                 + ", of which " + change.after().healthy() + (change.after().healthy() == 1 ? " is" : " are")
-                + " healthy; the quorum is " + change.after().majority();
+                + " healthy; the quorum is " + change.after().quorumSize();
     }
 
-    private static String count(int number, String what) {
-        return number + " " + what + (number == 1 ? "" : "s");
+    private static String formatCount(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private String instead(ClusterConfiguration from, QuorumChange change) {
+    private String suggestAlternative(ClusterConfiguration from, QuorumChange change) {
         Optional<Member> unhealthy =
                 from.voters().stream().filter(voter -> !isHealthy(voter.id())).findFirst();
         if (unhealthy.isPresent() && from.voters().size() > 2) {
@@ -123,8 +123,8 @@ final class MembershipSafetyCheck {
     boolean isHealthy(NodeId id) {
         return view.isHealthy(id)
                 && (id.equals(admin.self().id())
-                        || silence(id)
-                                .filter(each -> each.compareTo(CONTACT_MAX) <= 0)
+                        || timeSinceLastResponse(id)
+                                .filter(each -> each.compareTo(RESPONSE_AGE_MAX) <= 0)
                                 .isPresent());
     }
 
@@ -135,17 +135,17 @@ final class MembershipSafetyCheck {
      * @param added the new member, which counts as healthy until it is in the configuration, because it catches up
      *     first
      */
-    void requireMajority(ClusterConfiguration from, ClusterConfiguration to, Member added) throws RefusedException {
-        Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.has(added.id()));
-        requireMajorityAfterStops("a step of the replacement", from, to, isHealthy);
+    void requireQuorumAfterStep(ClusterConfiguration from, ClusterConfiguration to, Member added) throws UnsafeOperationException {
+        Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.hasMember(added.id()));
+        requireQuorumAfterStops("a step of the replacement", from, to, isHealthy);
         QuorumChange step = QuorumChange.of(from, to, isHealthy);
-        if (step.verdict() == QuorumChange.Verdict.LOSES && !(isForced && step.mayBeForced())) {
-            throw new RefusedException(
-                    refusal("removing the old member first", step),
+        if (step.evaluateRisk() == QuorumChange.Risk.LOSES && !(isForced && step.canBeForced())) {
+            throw new UnsafeOperationException(
+                    formatRefusal("removing the old member first", step),
                     Optional.of(step),
                     "repair the other members first: quorumgate status; or start the new node with another --cluster.node-id, so"
                             + " that it is added before the old one is removed",
-                    step.mayBeForced());
+                    step.canBeForced());
         }
     }
 
@@ -153,15 +153,15 @@ final class MembershipSafetyCheck {
      * Checks that the new member has completed the previous replacement step: it must be caught up if it is a
      * non-voter, and healthy if it is a voter.
      */
-    void requireSettled(Member added, ClusterConfiguration now) throws RefusedException {
-        if (now.isVoter(added.id()) && !isHealthy(added.id())) {
-            throw new RefusedException(
+    void requireNewMemberReady(Member added, ClusterConfiguration current) throws UnsafeOperationException {
+        if (current.isVoter(added.id()) && !isHealthy(added.id())) {
+            throw new UnsafeOperationException(
                     added.name() + " was promoted but is not healthy, so the old member stays for now",
                     Optional.empty(),
                     "repair " + added.name() + ", then run the same command again to finish the replacement",
                     false);
         }
-        if (now.has(added.id()) && !now.isVoter(added.id())) {
+        if (current.hasMember(added.id()) && !current.isVoter(added.id())) {
             requireCaughtUp(added);
         }
     }
@@ -170,37 +170,37 @@ final class MembershipSafetyCheck {
      * Checks that all non-voters except {@code removed} respond, because Ratis waits for them before it adds another
      * member.
      */
-    void requireNonVotersToAnswer(Member removed) throws RefusedException {
-        for (Member other : view.configuration().nonVoters()) {
-            if (!other.id().equals(removed.id()) && view.of(other.id()).isEmpty()) {
-                throw new RefusedException(
-                        other.name() + ", a non-voter, does not respond; no member can be added until it does",
+    void requireResponsiveNonVoters(Member removed) throws UnsafeOperationException {
+        for (Member nonVoter : view.configuration().nonVoters()) {
+            if (!nonVoter.id().equals(removed.id()) && view.reportOf(nonVoter.id()).isEmpty()) {
+                throw new UnsafeOperationException(
+                        nonVoter.name() + ", a non-voter, does not respond; no member can be added until it does",
                         Optional.empty(),
-                        "start it, or: quorumgate member remove " + other.name(),
+                        "start it, or: quorumgate member remove " + nonVoter.name(),
                         false);
             }
         }
     }
 
     /** Checks that a non-voter has caught up with the leader, so that it can be promoted. */
-    void requireCaughtUp(Member member) throws RefusedException {
-        Optional<NodeReport> report = view.of(member.id());
-        String why = "";
+    void requireCaughtUp(Member member) throws UnsafeOperationException {
+        Optional<NodeReport> report = view.reportOf(member.id());
+        String reason = "";
         if (report.isEmpty()) {
-            why = "it does not respond";
+            reason = "it does not respond";
         } else if (report.get().role() != RaftStatus.Role.NON_VOTER) {
-            why = "it is not receiving the Raft log";
+            reason = "it is not receiving the Raft log";
         } else if (view.commitIndex() - report.get().appliedIndex() > LAG_MAX) {
-            why = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
-        } else if (silence(member.id()).isEmpty()) {
-            why = "the leader is not currently replicating to it";
-        } else if (silence(member.id()).get().compareTo(CONTACT_MAX) > 0) {
-            why = "the leader has not heard from it for "
-                    + silence(member.id()).get().toSeconds() + " s";
+            reason = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
+        } else if (timeSinceLastResponse(member.id()).isEmpty()) {
+            reason = "the leader is not currently replicating to it";
+        } else if (timeSinceLastResponse(member.id()).get().compareTo(RESPONSE_AGE_MAX) > 0) {
+            reason = "the leader has not heard from it for "
+                    + timeSinceLastResponse(member.id()).get().toSeconds() + " s";
         }
-        if (!why.isEmpty()) {
-            throw new RefusedException(
-                    member.name() + " cannot be promoted yet: " + why,
+        if (!reason.isEmpty()) {
+            throw new UnsafeOperationException(
+                    member.name() + " cannot be promoted yet: " + reason,
                     Optional.empty(),
                     "wait until it has caught up: quorumgate status",
                     false);
@@ -211,27 +211,27 @@ final class MembershipSafetyCheck {
      * Returns the time since a follower last responded to this leader, or empty if the leader is not replicating to the
      * follower.
      */
-    private Optional<Duration> silence(NodeId id) {
-        return view.of(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
+    private Optional<Duration> timeSinceLastResponse(NodeId id) {
+        return view.reportOf(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
                 .filter(follower -> follower.getPeerId().equals(id.toString()))
                 .map(follower -> Duration.ofMillis(follower.getSilenceMillis()))
                 .findFirst();
     }
 
     /** Checks that no voter advertises a loopback address, which a new member on another machine could not reach. */
-    void requireReachable(Member added) throws RefusedException {
-        if (Machine.LOCAL.locate(added.host()) == Machine.Location.LOOPBACK) {
+    void requireVotersReachableFrom(Member added) throws UnsafeOperationException {
+        if (Machine.LOCAL.locateHost(added.host()) == Machine.Location.LOOPBACK) {
             return;
         }
         for (Member voter : view.configuration().voters()) {
             // Host names are not resolved, because on Debian a machine's name resolves to loopback only on that
             // machine.
             if (Member.isLoopback(voter.host())) {
-                throw new RefusedException(
+                throw new UnsafeOperationException(
                         voter.name() + " advertises " + voter.raftAddress() + ", which " + added.name() + " at "
                                 + added.raftAddress() + " could not reach",
                         Optional.empty(),
-                        view.configuration().all().size() == 1
+                        view.configuration().allMembers().size() == 1
                                 ? "start it again with --cluster.advertise-address=HOST"
                                 : "change its address first: start it with --cluster.advertise-address=HOST:RAFTPORT and"
                                         + " --cluster.join added to its flags, then: quorumgate member replace "
@@ -244,7 +244,7 @@ final class MembershipSafetyCheck {
     /**
      * Returns the best healthy voter to succeed the leader that is being removed, or empty if there is no candidate.
      */
-    Optional<NodeId> nextLeader(Member removed) {
-        return view.candidates(removed.id()).stream().filter(this::isHealthy).findFirst();
+    Optional<NodeId> findNextLeader(Member removed) {
+        return view.leaderCandidates(removed.id()).stream().filter(this::isHealthy).findFirst();
     }
 }

@@ -13,15 +13,15 @@ final class ProgressMessages {
     private ProgressMessages() {}
 
     /** Returns the progress message for a change that is waiting for the new node to start. */
-    static MemberProgress awaited(MemberAddress wanted, String startCommand, QuorumChange quorum) {
+    static MemberProgress buildWaitingForNode(MemberAddress requested, String startCommand, QuorumChange quorum) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.AWAITED)
-                .setMember(wanted)
+                .setMember(requested)
                 .setLeaderIndex(-1)
                 .setMemberIndex(-1)
-                .setQuorum(QuorumMessages.message(quorum))
+                .setQuorum(QuorumMessages.toProto(quorum))
                 .setStartCommand(startCommand)
-                .setNote(quorum.note().orElse(""))
+                .setNote(quorum.voterCountHint().orElse(""))
                 .build();
     }
 
@@ -31,7 +31,7 @@ final class ProgressMessages {
                         progress.phase() == ChangeProgress.Phase.CATCHING_UP
                                 ? MemberProgress.Phase.CATCHING_UP
                                 : MemberProgress.Phase.COMMITTING)
-                .setMember(added.toMessage())
+                .setMember(added.toProto())
                 .setLeaderIndex(progress.leaderIndex())
                 .setMemberIndex(progress.memberIndex())
                 .build();
@@ -42,25 +42,25 @@ final class ProgressMessages {
      *
      * @param note advice for the operator, or an empty string
      */
-    static MemberProgress done(Member added, long index, QuorumChange quorum, String note) {
+    static MemberProgress buildCompleted(Member added, long index, QuorumChange quorum, String note) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.DONE)
-                .setMember(added.toMessage())
+                .setMember(added.toProto())
                 .setLeaderIndex(index)
                 .setMemberIndex(-1)
-                .setQuorum(QuorumMessages.message(quorum))
+                .setQuorum(QuorumMessages.toProto(quorum))
                 .setNote(note)
                 .build();
     }
 
-    static MemberProgress nothingToDo(Member member, ClusterConfiguration members, MembershipSafetyCheck guard) {
+    static MemberProgress buildNothingToDo(Member member, ClusterConfiguration members, MembershipSafetyCheck safetyCheck) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.DONE)
-                .setMember(member.toMessage())
+                .setMember(member.toProto())
                 .setLeaderIndex(-1)
                 .setMemberIndex(-1)
                 .setNothingToDo(true)
-                .setQuorum(QuorumMessages.message(QuorumChange.of(members, members, guard::isHealthy)))
+                .setQuorum(QuorumMessages.toProto(QuorumChange.of(members, members, safetyCheck::isHealthy)))
                 .setNote(
                         members.isVoter(member.id())
                                 ? ""

@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.QuorumChange;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -32,75 +32,75 @@ final class ReplaceCall {
     /** With fewer voters, acknowledged pushes would be on only one disk after the old member was removed. */
     private static final int VOTERS_MIN_FOR_SAME_NAME = 3;
 
-    private static final long SETTLING_SECONDS = 10;
-    private static final long CHECK_MILLIS = 200;
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+    private static final long READY_TIMEOUT_SECONDS = 10;
+    private static final long POLL_MILLIS = 200;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterAdmin admin;
-    private final JoiningNodeFinder newNodes;
-    private final MembershipChangeRunner changes;
+    private final JoiningNodeFinder nodeFinder;
+    private final MembershipChangeRunner changeRunner;
 
-    ReplaceCall(ClusterAdmin admin, Membership membership, JoiningNodeFinder newNodes) {
+    ReplaceCall(ClusterAdmin admin, Membership membership, JoiningNodeFinder nodeFinder) {
         this.admin = admin;
-        this.newNodes = newNodes;
-        this.changes = new MembershipChangeRunner(membership);
+        this.nodeFinder = nodeFinder;
+        this.changeRunner = new MembershipChangeRunner(membership);
     }
 
     void replace(ReplaceMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
             throws Exception {
-        MemberAddress wanted = request.getComing();
-        JoiningNodeFinder.check(wanted);
-        boolean hasSameName = wanted.getName().equals(request.getLeaving());
+        MemberAddress requested = request.getComing();
+        JoiningNodeFinder.validateAddress(requested);
+        boolean hasSameName = requested.getName().equals(request.getLeaving());
         ClusterConfiguration before = admin.configuration();
-        MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
-        Optional<Member> oldMember = before.named(request.getLeaving());
-        Optional<Member> there = before.named(wanted.getName())
-                .filter(member -> JoiningNodeFinder.isAt(member, wanted)
-                        && newNodes.find(wanted).isEmpty());
-        if (!hasSameName && oldMember.isPresent() && there.isPresent()) {
-            requireHalfDone(oldMember.get(), there.get(), before);
+        MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, request.getForceClusterId(), deadline);
+        Optional<Member> oldMember = before.findByName(request.getLeaving());
+        Optional<Member> existing = before.findByName(requested.getName())
+                .filter(member -> JoiningNodeFinder.hasNameAndAddresses(member, requested)
+                        && nodeFinder.find(requested).isEmpty());
+        if (!hasSameName && oldMember.isPresent() && existing.isPresent()) {
+            requireMidReplacement(oldMember.get(), existing.get(), before);
         }
-        boolean isInPlace = there.filter(member -> guard.isHealthy(member.id())).isPresent();
-        if (isInPlace && (hasSameName || (oldMember.isEmpty() && !lacksItsVote(there.get(), before, guard)))) {
-            out.send(ProgressMessages.nothingToDo(there.get(), before, guard));
+        boolean isHealthyMember = existing.filter(member -> safetyCheck.isHealthy(member.id())).isPresent();
+        if (isHealthyMember && (hasSameName || (oldMember.isEmpty() && !needsPromotion(existing.get(), before, safetyCheck)))) {
+            out.send(ProgressMessages.buildNothingToDo(existing.get(), before, safetyCheck));
             return;
         }
-        if (oldMember.isEmpty() && !isInPlace && !(hasSameName && (mayBeHalfDone(before) || hasMoved(wanted)))) {
-            throw GrpcErrors.noMember(before, request.getLeaving());
+        if (oldMember.isEmpty() && !isHealthyMember && !(hasSameName && (mayBeMidReplacement(before) || hasChangedAddress(requested)))) {
+            throw GrpcErrors.memberNotFound(before, request.getLeaving());
         }
-        Optional<Member> added = hasSameName ? Optional.empty() : there;
-        requireOtherName(hasSameName, added, before, wanted);
-        Member expected = added.orElse(JoiningNodeFinder.placeholder(wanted));
+        Optional<Member> alreadyAdded = hasSameName ? Optional.empty() : existing;
+        requireAvailableName(hasSameName, alreadyAdded, before, requested);
+        Member expected = alreadyAdded.orElse(JoiningNodeFinder.placeholderMember(requested));
         MemberReplacement plan = new MemberReplacement(
                 oldMember,
                 expected,
                 oldMember.map(old -> before.isVoter(old.id())).orElse(true));
-        QuorumChange quorum = judge(plan, before, guard, request.getLeaving());
-        if (added.isEmpty() || request.getDryRun()) {
-            out.send(newNodes.awaited(wanted, before.all(), quorum, request.getDryRun()));
+        QuorumChange quorum = evaluatePlan(plan, before, safetyCheck, request.getLeaving());
+        if (alreadyAdded.isEmpty() || request.getDryRun()) {
+            out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, request.getDryRun()));
         }
         if (request.getDryRun()) {
             return;
         }
         Member newMember =
-                added.isPresent() ? expected : awaitNode(plan, wanted, before, request.getWaitMillis(), deadline);
-        if (added.isEmpty()) {
-            out.send(newNodes.awaited(wanted, before.all(), quorum, false));
+                alreadyAdded.isPresent() ? expected : awaitJoiningNode(plan, requested, before, request.getWaitMillis(), deadline);
+        if (alreadyAdded.isEmpty()) {
+            out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
         }
-        MemberReplacement sure = new MemberReplacement(oldMember, newMember, plan.votes());
-        if (sure.removesOldFirst()) {
+        MemberReplacement resolvedPlan = new MemberReplacement(oldMember, newMember, plan.replacesVoter());
+        if (resolvedPlan.mustRemoveOldMemberFirst()) {
             requireConnection(newMember, deadline);
         }
         // The remaining steps continue if the client disconnects. A new leader runs them when the RPC is retried.
-        long index = Context.current().fork().call(() -> take(sure, request.getForceClusterId(), deadline, out));
-        out.send(ProgressMessages.done(newMember, index, quorum, quorum.note().orElse("")));
+        long index = Context.current().fork().call(() -> runRemainingSteps(resolvedPlan, request.getForceClusterId(), deadline, out));
+        out.send(ProgressMessages.buildCompleted(newMember, index, quorum, quorum.voterCountHint().orElse("")));
     }
 
     /**
      * Returns whether an earlier replacement may be incomplete. Clusters normally have an odd number of voters, so an
      * even number suggests that the new voter is missing or the old voter remains.
      */
-    private static boolean mayBeHalfDone(ClusterConfiguration members) {
+    private static boolean mayBeMidReplacement(ClusterConfiguration members) {
         return members.voters().size() % 2 == 0;
     }
 
@@ -108,10 +108,10 @@ final class ReplaceCall {
      * Returns whether the requested node has the data of a former member of the same name, and is waiting to rejoin at
      * a new address.
      */
-    private boolean hasMoved(MemberAddress wanted) {
-        return newNodes.find(wanted)
+    private boolean hasChangedAddress(MemberAddress requested) {
+        return nodeFinder.find(requested)
                 .flatMap(JoiningNode::previousId)
-                .filter(old -> old.name().equals(wanted.getName()))
+                .filter(old -> old.name().equals(requested.getName()))
                 .isPresent();
     }
 
@@ -119,12 +119,12 @@ final class ReplaceCall {
      * Checks that two existing members appear to be in the middle of a replacement. Otherwise, replacing one with the
      * other would only shrink the cluster.
      */
-    private static void requireHalfDone(Member oldMember, Member newMember, ClusterConfiguration members)
-            throws RefusedException {
-        boolean isHalfDone =
-                members.isVoter(oldMember.id()) && (!members.isVoter(newMember.id()) || mayBeHalfDone(members));
-        if (!isHalfDone) {
-            throw new RefusedException(
+    private static void requireMidReplacement(Member oldMember, Member newMember, ClusterConfiguration members)
+            throws UnsafeOperationException {
+        boolean isMidReplacement =
+                members.isVoter(oldMember.id()) && (!members.isVoter(newMember.id()) || mayBeMidReplacement(members));
+        if (!isMidReplacement) {
+            throw new UnsafeOperationException(
                     newMember.name() + " is already a member, so it cannot replace " + oldMember.name(),
                     Optional.empty(),
                     "to remove " + oldMember.name() + ": quorumgate member remove " + oldMember.name(),
@@ -138,7 +138,7 @@ final class ReplaceCall {
      */
     private static void requireConnection(Member newMember, CallDeadline deadline) throws Exception {
         for (String address : List.of(newMember.raftAddress(), newMember.adminAddress())) {
-            Optional<String> problem = deadline.await(PortCheck.problem(address, deadline.upTo(CONNECT_MAX)));
+            Optional<String> problem = deadline.await(PortCheck.findConnectError(address, deadline.remainingAtMost(CONNECT_TIMEOUT)));
             if (problem.isPresent()) {
                 throw new MemberUnreachableException(
                         newMember.name(),
@@ -154,86 +154,86 @@ final class ReplaceCall {
      * old member. This is a heuristic: the cluster would then be one voter short, so the promotion would increase its
      * fault tolerance.
      */
-    private static boolean lacksItsVote(Member member, ClusterConfiguration now, MembershipSafetyCheck guard) {
-        if (now.isVoter(member.id())) {
+    private static boolean needsPromotion(Member member, ClusterConfiguration current, MembershipSafetyCheck safetyCheck) {
+        if (current.isVoter(member.id())) {
             return false;
         }
-        QuorumChange promotion = QuorumChange.of(now, now.promoting(member), guard::isHealthy);
+        QuorumChange promotion = QuorumChange.of(current, current.withMemberPromoted(member), safetyCheck::isHealthy);
         return promotion.after().tolerance() > promotion.before().tolerance();
     }
 
-    private static void requireOtherName(
-            boolean hasSameName, Optional<Member> added, ClusterConfiguration before, MemberAddress wanted) {
-        if (!hasSameName && added.isEmpty() && before.named(wanted.getName()).isPresent()) {
+    private static void requireAvailableName(
+            boolean hasSameName, Optional<Member> alreadyAdded, ClusterConfiguration before, MemberAddress requested) {
+        if (!hasSameName && alreadyAdded.isEmpty() && before.findByName(requested.getName()).isPresent()) {
             throw Status.ALREADY_EXISTS
-                    .withDescription(wanted.getName() + " is already a member; choose another name")
+                    .withDescription(requested.getName() + " is already a member; choose another name")
                     .asRuntimeException();
         }
     }
 
-    private static QuorumChange judge(
-            MemberReplacement plan, ClusterConfiguration before, MembershipSafetyCheck guard, String oldMember)
-            throws RefusedException {
+    private static QuorumChange evaluatePlan(
+            MemberReplacement plan, ClusterConfiguration before, MembershipSafetyCheck safetyCheck, String oldName)
+            throws UnsafeOperationException {
         Member newMember = plan.newMember();
-        boolean isIn = before.has(newMember.id());
-        if (!isIn) {
-            guard.requireNonVotersToAnswer(plan.oldMember().orElse(newMember));
-            guard.requireReachable(newMember);
+        boolean isAdded = before.hasMember(newMember.id());
+        if (!isAdded) {
+            safetyCheck.requireResponsiveNonVoters(plan.oldMember().orElse(newMember));
+            safetyCheck.requireVotersReachableFrom(newMember);
         }
-        if (plan.removesOldFirst() && before.voters().size() < VOTERS_MIN_FOR_SAME_NAME) {
-            throw new RefusedException(
-                    "with fewer than three voters, " + oldMember
+        if (plan.mustRemoveOldMemberFirst() && before.voters().size() < VOTERS_MIN_FOR_SAME_NAME) {
+            throw new UnsafeOperationException(
+                    "with fewer than three voters, " + oldName
                             + " cannot be replaced by a node of the same name: it would have to be removed first",
                     Optional.empty(),
                     "start the new node with another --cluster.node-id",
                     false);
         }
-        QuorumChange quorum = guard.judge(
-                "replacing " + oldMember,
+        QuorumChange quorum = safetyCheck.evaluateChange(
+                "replacing " + oldName,
                 before,
-                plan.target(before),
-                Optional.of(newMember.id()).filter(id -> !isIn));
-        if (plan.removesOldFirst()) {
-            guard.requireMajority(before, before.without(plan.oldMember().get()), newMember);
+                plan.finalConfiguration(before),
+                Optional.of(newMember.id()).filter(id -> !isAdded));
+        if (plan.mustRemoveOldMemberFirst()) {
+            safetyCheck.requireQuorumAfterStep(before, before.withoutMember(plan.oldMember().get()), newMember);
         }
         return quorum;
     }
 
     /** Waits for the new node, and checks that it may still replace the old member. */
-    private Member awaitNode(
+    private Member awaitJoiningNode(
             MemberReplacement plan,
-            MemberAddress wanted,
+            MemberAddress requested,
             ClusterConfiguration before,
             long waitMillis,
             CallDeadline deadline)
             throws Exception {
-        JoiningNode waiting = newNodes.await(wanted, waitMillis, deadline, before.all());
-        ClusterConfiguration now = admin.configuration();
+        JoiningNode joiningNode = nodeFinder.awaitNode(requested, waitMillis, deadline, before.allMembers());
+        ClusterConfiguration current = admin.configuration();
         if (plan.oldMember().isPresent()
-                && !now.has(plan.oldMember().get().id())
-                && !now.has(waiting.node().id())) {
+                && !current.hasMember(plan.oldMember().get().id())
+                && !current.hasMember(joiningNode.node().id())) {
             throw new ChangeInProgressException(
                     "the membership has changed in the meantime; check 'quorumgate member list'");
         }
-        requireOwnPlace(waiting, plan);
-        return waiting.node();
+        requireReusableMemberData(joiningNode, plan);
+        return joiningNode.node();
     }
 
     /** Checks that a node with an existing member's data replaces only that member, which must be a voter. */
-    private static void requireOwnPlace(JoiningNode waiting, MemberReplacement plan) throws RefusedException {
-        if (waiting.previousId().isEmpty() || plan.oldMember().isEmpty()) {
+    private static void requireReusableMemberData(JoiningNode joiningNode, MemberReplacement plan) throws UnsafeOperationException {
+        if (joiningNode.previousId().isEmpty() || plan.oldMember().isEmpty()) {
             return;
         }
         Member oldMember = plan.oldMember().get();
-        if (!waiting.previousId().get().equals(oldMember.id())) {
-            throw new RefusedException(
-                    waiting.node().name() + " is waiting with another member's data",
+        if (!joiningNode.previousId().get().equals(oldMember.id())) {
+            throw new UnsafeOperationException(
+                    joiningNode.node().name() + " is waiting with another member's data",
                     Optional.empty(),
                     "give it an empty --storage.path",
                     false);
         }
-        if (!plan.votes()) {
-            throw new RefusedException(
+        if (!plan.replacesVoter()) {
+            throw new UnsafeOperationException(
                     oldMember.name()
                             + " is a non-voter, and a non-voter cannot change its address while keeping its data",
                     Optional.empty(),
@@ -243,37 +243,37 @@ final class ReplaceCall {
     }
 
     /** Runs the remaining replacement steps, and returns the log index of the final configuration. */
-    private long take(
+    private long runRemainingSteps(
             MemberReplacement plan,
             String forceClusterId,
             CallDeadline deadline,
             FlowControlledStream<MemberProgress> out)
             throws Exception {
         while (true) {
-            ClusterConfiguration now = admin.configuration();
-            if (plan.next(now, id -> true).isEmpty()) {
-                return now.index();
+            ClusterConfiguration current = admin.configuration();
+            if (plan.nextConfiguration(current, id -> true).isEmpty()) {
+                return current.index();
             }
-            MembershipSafetyCheck guard = settled(plan.newMember(), now, forceClusterId, deadline);
-            ClusterConfiguration next = plan.next(now, guard::isHealthy).orElse(now);
-            guard.requireMajority(now, next, plan.newMember());
-            Optional<Member> oldMember = plan.oldMember().filter(old -> now.has(old.id()));
+            MembershipSafetyCheck safetyCheck = awaitNewMemberReady(plan.newMember(), current, forceClusterId, deadline);
+            ClusterConfiguration next = plan.nextConfiguration(current, safetyCheck::isHealthy).orElse(current);
+            safetyCheck.requireQuorumAfterStep(current, next, plan.newMember());
+            Optional<Member> oldMember = plan.oldMember().filter(old -> current.hasMember(old.id()));
             if (oldMember.isPresent()
-                    && (!next.has(oldMember.get().id())
-                            || guard.nextLeader(oldMember.get()).isPresent())) {
-                LeaderRemoval.transferLeadership(admin, oldMember.get(), guard, deadline);
+                    && (!next.hasMember(oldMember.get().id())
+                            || safetyCheck.findNextLeader(oldMember.get()).isPresent())) {
+                LeaderRemoval.transferLeadership(admin, oldMember.get(), safetyCheck, deadline);
             }
-            changes.run(now, next, why(plan, now, next), plan.newMember(), deadline, out);
+            changeRunner.run(current, next, describeStep(plan, current, next), plan.newMember(), deadline, out);
         }
     }
 
     /** Describes a replacement and its next step, for logging. */
-    private static String why(MemberReplacement plan, ClusterConfiguration now, ClusterConfiguration next) {
-        String newMember = plan.newMember().name();
-        String step = next.all().size() < now.all().size()
+    private static String describeStep(MemberReplacement plan, ClusterConfiguration current, ClusterConfiguration next) {
+        String newName = plan.newMember().name();
+        String step = next.allMembers().size() < current.allMembers().size()
                 ? "removing the old member"
-                : now.has(plan.newMember().id()) ? "promoting " + newMember : "adding " + newMember;
-        return "replacing " + plan.oldMember().map(Member::name).orElse(newMember) + " with " + plan.newMember() + ": "
+                : current.hasMember(plan.newMember().id()) ? "promoting " + newName : "adding " + newName;
+        return "replacing " + plan.oldMember().map(Member::name).orElse(newName) + " with " + plan.newMember() + ": "
                 + step;
     }
 
@@ -281,20 +281,20 @@ final class ReplaceCall {
      * Waits until the newly added or promoted member is ready for the next step, and returns a safety check with fresh
      * status reports.
      */
-    private MembershipSafetyCheck settled(
-            Member newMember, ClusterConfiguration now, String forceClusterId, CallDeadline deadline) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLING_SECONDS);
+    private MembershipSafetyCheck awaitNewMemberReady(
+            Member newMember, ClusterConfiguration current, String forceClusterId, CallDeadline deadline) throws Exception {
+        long waitEndNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
         while (true) {
-            MembershipSafetyCheck guard = MembershipSafetyCheck.of(admin, forceClusterId, deadline);
+            MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, forceClusterId, deadline);
             try {
-                guard.requireSettled(newMember, now);
-                return guard;
-            } catch (RefusedException e) {
-                if (end - System.nanoTime() <= 0 || deadline.isOver()) {
+                safetyCheck.requireNewMemberReady(newMember, current);
+                return safetyCheck;
+            } catch (UnsafeOperationException e) {
+                if (waitEndNanos - System.nanoTime() <= 0 || deadline.isExpired()) {
                     throw e;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 }

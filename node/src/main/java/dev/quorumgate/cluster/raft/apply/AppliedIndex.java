@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * Ratis apply thread advances the index; any thread may read it or wait.
  */
 public final class AppliedIndex {
-    private record Waiter(long index, CompletableFuture<Void> reached) {}
+    private record Waiter(long index, CompletableFuture<Void> future) {}
 
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>((a, b) -> Long.compare(a.index, b.index));
 
@@ -24,12 +24,12 @@ public final class AppliedIndex {
      * Returns a future that completes once the given log index is applied. The future completes on the apply thread, so
      * dependent stages must switch to their own threads. Cancel the future when it is no longer needed.
      */
-    public CompletableFuture<Void> reached(long wanted) {
+    public CompletableFuture<Void> whenApplied(long targetIndex) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         synchronized (waiters) {
-            if (index < wanted) {
-                waiters.removeIf(waiter -> waiter.reached.isDone());
-                waiters.add(new Waiter(wanted, reached));
+            if (index < targetIndex) {
+                waiters.removeIf(waiter -> waiter.future.isDone());
+                waiters.add(new Waiter(targetIndex, reached));
                 return reached;
             }
         }
@@ -38,14 +38,14 @@ public final class AppliedIndex {
     }
 
     void advance(long newIndex) {
-        List<CompletableFuture<Void>> due = new ArrayList<>();
+        List<CompletableFuture<Void>> ready = new ArrayList<>();
         synchronized (waiters) {
             index = newIndex;
             for (Waiter first = waiters.peek(); first != null && first.index <= newIndex; first = waiters.peek()) {
-                due.add(first.reached);
+                ready.add(first.future);
                 waiters.remove();
             }
         }
-        due.forEach(waiter -> waiter.complete(null));
+        ready.forEach(waiter -> waiter.complete(null));
     }
 }

@@ -11,29 +11,29 @@ import org.jspecify.annotations.Nullable;
  * view, and any thread may read it.
  */
 public final class BarrierView {
-    private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long RETENTION_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private volatile @Nullable Kept kept;
+    private volatile @Nullable RetainedView retained;
 
-    private record Kept(StateView view, long sinceNanos) {}
+    private record RetainedView(StateView view, long sinceNanos) {}
 
     void set(StateView view) {
-        kept = new Kept(view, System.nanoTime());
+        retained = new RetainedView(view, System.nanoTime());
     }
 
     /** Returns the state view as of the last barrier entry, or empty if no barrier was applied recently. */
     public Optional<StateView> get() {
-        return Optional.ofNullable(kept).map(Kept::view);
+        return Optional.ofNullable(retained).map(RetainedView::view);
     }
 
-    public void forget() {
-        kept = null;
+    public void clear() {
+        retained = null;
     }
 
-    public void forgetOld() {
-        Kept now = kept;
-        if (now != null && System.nanoTime() - now.sinceNanos > KEPT_NANOS) {
-            kept = null;
+    public void clearIfExpired() {
+        RetainedView current = retained;
+        if (current != null && System.nanoTime() - current.sinceNanos > RETENTION_NANOS) {
+            retained = null;
         }
     }
 }

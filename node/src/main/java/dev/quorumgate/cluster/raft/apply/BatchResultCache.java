@@ -20,45 +20,45 @@ import java.util.concurrent.ConcurrentHashMap;
  * the cache, because any node may become the leader. Only the apply thread adds results; any thread may look them up.
  */
 public final class BatchResultCache {
-    private final long keptNanos;
-    private final Map<Call, ByteString> results = new ConcurrentHashMap<>();
-    private final Deque<Applied> byAge = new ArrayDeque<>();
+    private final long retentionNanos;
+    private final Map<BatchId, ByteString> results = new ConcurrentHashMap<>();
+    private final Deque<AppliedBatch> byAge = new ArrayDeque<>();
 
-    private record Call(String sender, long id) {}
+    private record BatchId(String sender, long id) {}
 
-    private record Applied(Call id, long atNanos) {}
+    private record AppliedBatch(BatchId id, long appliedNanos) {}
 
     /**
      * Creates an empty cache.
      *
-     * @param kept how long to retain a result, which is the period in which a batch may be retried
+     * @param retention how long to retain a result, which is the period in which a batch may be retried
      */
-    public BatchResultCache(Duration kept) {
-        this.keptNanos = kept.toNanos();
+    public BatchResultCache(Duration retention) {
+        this.retentionNanos = retention.toNanos();
     }
 
     /** Splits the command outcomes of a log entry by batch, and caches each batch's result. */
     public void add(List<Batch.Origin> origins, List<Outcome> outcomes) {
         int first = 0;
         for (Batch.Origin origin : origins) {
-            int end = first + origin.commands();
-            keep(new Call(origin.sender(), origin.callId()), outcomes.subList(first, end));
+            int end = first + origin.commandCount();
+            put(new BatchId(origin.sender(), origin.callId()), outcomes.subList(first, end));
             first = end;
         }
     }
 
-    private void keep(Call id, List<Outcome> outcomes) {
+    private void put(BatchId id, List<Outcome> outcomes) {
         long now = System.nanoTime();
         results.put(id, OutcomeCodec.encode(outcomes));
-        byAge.add(new Applied(id, now));
-        for (Applied oldest = byAge.peek(); oldest != null && now - oldest.atNanos > keptNanos; oldest = byAge.peek()) {
+        byAge.add(new AppliedBatch(id, now));
+        for (AppliedBatch oldest = byAge.peek(); oldest != null && now - oldest.appliedNanos > retentionNanos; oldest = byAge.peek()) {
             byAge.remove();
             results.remove(oldest.id);
         }
     }
 
     public Optional<ProposeResult> find(Proposal.Id id) {
-        return Optional.ofNullable(results.get(new Call(CommandCodec.senderOf(id.clientId()), id.callId())))
+        return Optional.ofNullable(results.get(new BatchId(CommandCodec.formatClientId(id.clientId()), id.callId())))
                 .map(ProposeResult.Applied::new);
     }
 }

@@ -16,41 +16,41 @@ public final class ClusterLogFormat {
     private static final Logger logger = LoggerFactory.getLogger(ClusterLogFormat.class);
 
     private final WriteAdmission admission;
-    private final AtomicInteger applied = new AtomicInteger(LogFormat.READ_BY_ALL);
+    private final AtomicInteger appliedFormat = new AtomicInteger(LogFormat.READ_BY_ALL);
 
     ClusterLogFormat(WriteAdmission admission) {
         this.admission = admission;
     }
 
     public int get() {
-        return Math.max(applied.get(), Math.min(admission.commonFormat(), LogFormat.NEWEST));
+        return Math.max(appliedFormat.get(), Math.min(admission.commonFormat(), LogFormat.NEWEST));
     }
 
     /**
      * Returns the highest log format of any applied entry. Unlike the format derived from status reports, this value
      * survives the loss of a member.
      */
-    public int recorded() {
-        return applied.get();
+    public int recordedFormat() {
+        return appliedFormat.get();
     }
 
-    /** Returns whether appending an empty entry would raise the {@linkplain #recorded recorded} log format. */
-    public boolean isUnrecorded() {
-        return LogFormat.toStamp(() -> LogFormat.FIRST, get()) > recorded();
+    /** Returns whether appending an empty entry would raise the {@linkplain #recordedFormat recorded} log format. */
+    public boolean hasUnrecordedUpgrade() {
+        return LogFormat.selectEntryFormat(() -> LogFormat.FIRST, get()) > recordedFormat();
     }
 
     /** Returns whether all members can read log entries that combine batches from several nodes. */
-    public boolean sharesEntries() {
-        return LogFormat.sharesEntries(applied.get());
+    public boolean supportsSharedEntries() {
+        return LogFormat.supportsMultiBatchEntries(appliedFormat.get());
     }
 
-    void applied(int format) {
-        if (applied.getAndAccumulate(format, Math::max) < format) {
+    void onEntryApplied(int format) {
+        if (appliedFormat.getAndAccumulate(format, Math::max) < format) {
             logger.info("the cluster uses log format {}", format);
         }
     }
 
-    void loaded(StateView view) {
-        applied(view.format());
+    void onSnapshotLoaded(StateView view) {
+        onEntryApplied(view.logFormat());
     }
 }

@@ -6,9 +6,9 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.logfile.AppliedIndexFile;
 import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.cluster.raft.snapshot.AppliedState;
-import dev.quorumgate.cluster.raft.snapshot.Checkpoints;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotPins;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotRequests;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotStorage;
+import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshots;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotScheduler;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotWriter;
 import dev.quorumgate.cluster.raft.workaround.FlushIndexCorrector;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
@@ -68,33 +68,33 @@ public final class GroupStateMachine extends BaseStateMachine {
     private final Clock clock;
     private final NodeFaults faults;
     private final WriteAdmission admission;
-    private final Consumer<StateView> afterUnloading;
-    private final ClusterLogFormat commonFormat;
-    private final Checkpoints checkpoints = new Checkpoints();
-    private final FlushIndexCorrector dropped = new FlushIndexCorrector();
-    private final SnapshotPins pins;
-    private final AppliedIndexFile appliedMark;
-    private final AppliedIndex applied = new AppliedIndex();
+    private final Consumer<StateView> unloadListener;
+    private final ClusterLogFormat clusterLogFormat;
+    private final SnapshotStorage snapshotStorage = new SnapshotStorage();
+    private final FlushIndexCorrector flushCorrector = new FlushIndexCorrector();
+    private final PinnedSnapshots snapshotPins;
+    private final AppliedIndexFile appliedIndexFile;
+    private final AppliedIndex appliedIndex = new AppliedIndex();
 
-    private final BatchResultCache results;
-    private final BarrierView marked = new BarrierView();
+    private final BatchResultCache resultCache;
+    private final BarrierView barrierView = new BarrierView();
 
     private final SnapshotWriter snapshotWriter;
 
     private volatile AppliedState state = AppliedState.EMPTY;
-    private volatile Runnable afterEntry = () -> {};
+    private volatile Runnable entryListener = () -> {};
 
     private volatile TableQuota tableQuota = TableQuota.UNLIMITED;
     private volatile boolean closing;
-    private volatile Optional<VoteFile> vote = Optional.empty();
+    private volatile Optional<VoteFile> voteFile = Optional.empty();
 
-    private final AtomicLong elections = new AtomicLong();
-    private final MaxApplyLatency longestApply = new MaxApplyLatency(System::nanoTime);
+    private final AtomicLong leaderChanges = new AtomicLong();
+    private final MaxApplyLatency maxApplyLatency = new MaxApplyLatency(System::nanoTime);
 
     /**
      * Creates the state machine.
      *
-     * @param afterUnloading releases readers' references to the old state view before a snapshot from the leader is
+     * @param unloadListener releases readers' references to the old state view before a snapshot from the leader is
      *     loaded; receives the empty view that is published in the meantime
      */
     public GroupStateMachine(
@@ -103,18 +103,18 @@ public final class GroupStateMachine extends BaseStateMachine {
             Clock clock,
             NodeFaults faults,
             WriteAdmission admission,
-            Consumer<StateView> afterUnloading) {
+            Consumer<StateView> unloadListener) {
         this.admission = admission;
-        this.afterUnloading = afterUnloading;
-        this.commonFormat = new ClusterLogFormat(admission);
+        this.unloadListener = unloadListener;
+        this.clusterLogFormat = new ClusterLogFormat(admission);
 
         this.settings = settings;
         this.clock = clock;
         this.faults = faults;
-        this.results = new BatchResultCache(settings.retriedFor());
-        this.snapshotWriter = new SnapshotWriter(clusterId, settings, checkpoints, () -> state, this::isLoading);
-        this.pins = new SnapshotPins(DataLayout.pins(settings.storage()), checkpoints);
-        this.appliedMark = new AppliedIndexFile(DataLayout.group(settings.storage(), clusterId.toString()));
+        this.resultCache = new BatchResultCache(settings.retryPeriod());
+        this.snapshotWriter = new SnapshotWriter(clusterId, settings, snapshotStorage, () -> state, this::isLoadingSnapshot);
+        this.snapshotPins = new PinnedSnapshots(DataLayout.snapshotPinsDirectory(settings.storage()), snapshotStorage);
+        this.appliedIndexFile = new AppliedIndexFile(DataLayout.raftGroupDirectory(settings.storage(), clusterId.toString()));
     }
 
     /**
@@ -133,9 +133,9 @@ public final class GroupStateMachine extends BaseStateMachine {
         }
         Instant now = clock.instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        byte[] stamp = CommandCodec.encodeStamp(
+        byte[] stamp = CommandCodec.encodeLeaderFields(
                 nanos,
-                CommandCodec.formatToStamp(entry.newInput(), commonFormat.get()),
+                CommandCodec.chooseEntryFormat(entry.newInput(), clusterLogFormat.get()),
                 admission.trashBytesMax(),
                 admission.tableQuota());
         return context.setLogData(entry.concat(UnsafeByteOperations.unsafeWrap(stamp)))
@@ -146,47 +146,47 @@ public final class GroupStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         long index = entry.getIndex();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             Batch batch = RatisEntries.decode(entry);
-            commonFormat.applied(batch.format());
+            clusterLogFormat.onEntryApplied(batch.format());
             tableQuota = batch.quota();
-            StateTransition step = CommandExecutor.apply(view(), batch);
+            StateTransition transition = CommandExecutor.apply(view(), batch);
             // Publish the state first, so that requests waiting for this index see it.
-            state = new AppliedState(step.next(), entry.getTerm(), state.logBytes() + unpackedBytes(data));
+            state = new AppliedState(transition.next(), entry.getTerm(), state.logBytes() + uncompressedSize(data));
             if (batch.commands().isEmpty()) {
-                marked.set(step.next());
+                barrierView.set(transition.next());
             }
-            results.add(batch.origins(), step.outcomes());
+            resultCache.add(batch.origins(), transition.outcomes());
             updateLastAppliedTermIndex(entry.getTerm(), index);
-            applied.advance(index);
-            appliedMark.entryApplied(index);
+            appliedIndex.advance(index);
+            appliedIndexFile.recordApplied(index);
             snapshotWriter.limitStoreLag();
-            afterEntry.run();
-            longestApply.ended(begun);
+            entryListener.run();
+            maxApplyLatency.recordApply(startNanos);
             return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
-            faults.report(NodeFaults.Fault.CANNOT_APPLY, "cannot apply log entry " + index + ": " + explain(fault));
+            faults.report(NodeFaults.Fault.CANNOT_APPLY, "cannot apply log entry " + index + ": " + describeApplyFailure(fault));
             // Throw instead of failing the future. Ratis stops the division on an exception, but only logs a failed
             // future, so the index would advance and this replica would silently diverge.
             throw new IllegalStateException("cannot apply log entry " + index, fault);
         }
     }
 
-    private String explain(Throwable fault) {
-        String intact = "; the log in '" + DataLayout.raft(settings.storage()) + "' is intact. ";
+    private String describeApplyFailure(Throwable fault) {
+        String logIntactNote = "; the log in '" + DataLayout.raftDirectory(settings.storage()) + "' is intact. ";
         if (fault instanceof OutOfMemoryError) {
-            return fault + intact + "Start this node with more memory";
+            return fault + logIntactNote + "Start this node with more memory";
         }
         return (fault instanceof IOException ? fault.getMessage() : fault.toString())
-                + intact
-                + NodeFaults.remedyForABug(settings.storage());
+                + logIntactNote
+                + NodeFaults.recoveryAdvice(settings.storage());
     }
 
-    public SnapshotPins pins() {
-        return pins;
+    public PinnedSnapshots snapshotPins() {
+        return snapshotPins;
     }
 
     /** Returns the latest state view. Safe to call from any thread. */
@@ -199,31 +199,31 @@ public final class GroupStateMachine extends BaseStateMachine {
         return tableQuota;
     }
 
-    public BarrierView marked() {
-        return marked;
+    public BarrierView barrierView() {
+        return barrierView;
     }
 
-    public AppliedIndex applied() {
-        return applied;
+    public AppliedIndex appliedIndex() {
+        return appliedIndex;
     }
 
     public SnapshotWriter snapshotWriter() {
         return snapshotWriter;
     }
 
-    public Checkpoints checkpoints() {
-        return checkpoints;
+    public SnapshotStorage snapshotStorage() {
+        return snapshotStorage;
     }
 
     /**
      * Sets a listener that runs on the apply thread after each state machine entry. The listener must return quickly.
      */
-    public void afterEachEntry(Runnable action) {
-        afterEntry = action;
+    public void setEntryListener(Runnable listener) {
+        entryListener = listener;
     }
 
     /** Announces an orderly shutdown, so that {@link #close} is not reported as a fault. */
-    public void expectClose() {
+    public void markClosing() {
         closing = true;
     }
 
@@ -233,18 +233,18 @@ public final class GroupStateMachine extends BaseStateMachine {
     }
 
     /** Returns whether a snapshot is being loaded. No entries are applied in the meantime. */
-    public boolean isLoading() {
+    public boolean isLoadingSnapshot() {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
     /** Returns the file that stores the Raft term and vote. Available only after the Ratis server has started. */
     public VoteFile voteFile() {
-        return vote.orElseThrow();
+        return voteFile.orElseThrow();
     }
 
     /** Returns whether Ratis is blocked because the term and vote cannot be written to disk. */
-    public boolean waitsForItsVote() {
-        return vote.filter(VoteFile::isWaiting).isPresent();
+    public boolean isVoteWriteBlocked() {
+        return voteFile.filter(VoteFile::isRetryingWrite).isPresent();
     }
 
     @Override
@@ -254,22 +254,22 @@ public final class GroupStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, groupId, storage);
                             DivisionInfo info = server.getDivision(groupId).getInfo();
-                            vote = Optional.of(VoteFile.takeOver(storage, () -> !info.isAlive()));
-                            checkpoints.init(storage);
-                            pins.clear();
-                            WorkingCopy.delete(DataLayout.formerPins(settings.storage()));
-                            load();
+                            voteFile = Optional.of(VoteFile.install(storage, () -> !info.isAlive()));
+                            snapshotStorage.init(storage);
+                            snapshotPins.clear();
+                            WorkingCopy.deleteRecursively(DataLayout.legacySnapshotPinsDirectory(settings.storage()));
+                            loadSnapshot();
                         },
                         IOException.class);
     }
 
     /** Loads a fresh copy of the newest snapshot. Ratis then replays the log entries after the snapshot. */
-    private void load() throws IOException {
+    private void loadSnapshot() throws IOException {
         state = snapshotWriter.load();
         StateView view = state.view();
-        commonFormat.loaded(view);
+        clusterLogFormat.onSnapshotLoaded(view);
         setLastAppliedTermIndex(state.termIndex());
-        applied.advance(state.index());
+        appliedIndex.advance(state.index());
         logger.atInfo()
                 .addKeyValue("index", state.index())
                 .addKeyValue("groups", view.byKey().size())
@@ -277,35 +277,35 @@ public final class GroupStateMachine extends BaseStateMachine {
                 .log("loaded the store");
     }
 
-    public ClusterLogFormat commonFormat() {
-        return commonFormat;
+    public ClusterLogFormat clusterLogFormat() {
+        return clusterLogFormat;
     }
 
-    public BatchResultCache results() {
-        return results;
+    public BatchResultCache resultCache() {
+        return resultCache;
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-        elections.incrementAndGet();
+        leaderChanges.incrementAndGet();
     }
 
     /**
      * Returns how many leader changes this node has seen. The first leader seen after startup counts, even if it was
      * elected earlier.
      */
-    public long elections() {
-        return elections.get();
+    public long leaderChangeCount() {
+        return leaderChanges.get();
     }
 
     /** Returns the longest time that applying a recent log entry took. */
-    public Duration longestApply() {
-        return longestApply.get();
+    public Duration maxApplyLatency() {
+        return maxApplyLatency.get();
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
-        checkpoints.membersChanged(LogEntryProto.newBuilder()
+        snapshotStorage.onConfigurationChanged(LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
                 .setConfigurationEntry(members)
@@ -316,23 +316,23 @@ public final class GroupStateMachine extends BaseStateMachine {
      * Returns the uncompressed size of a log entry. Replay time and the heap retained until the next store update both
      * grow with this size.
      */
-    private static int unpackedBytes(ByteString entry) {
-        byte[] head = entry.substring(0, Math.min(entry.size(), CommandCodec.HEAD_BYTES))
+    private static int uncompressedSize(ByteString entry) {
+        byte[] head = entry.substring(0, Math.min(entry.size(), CommandCodec.PREFIX_BYTES))
                 .toByteArray();
-        return Math.max(entry.size(), CommandCodec.unpackedBytes(head));
+        return Math.max(entry.size(), CommandCodec.readUncompressedSize(head));
     }
 
     /** Advances the applied index for entries that Ratis handles itself, such as configuration entries. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        state = new AppliedState(view().at(index), term, state.logBytes());
+        state = new AppliedState(view().withAppliedIndex(index), term, state.logBytes());
         super.notifyTermIndexUpdated(term, index);
-        applied.advance(index);
-        appliedMark.entryApplied(index);
+        appliedIndex.advance(index);
+        appliedIndexFile.recordApplied(index);
     }
 
     /**
-     * Takes the final snapshot; Ratis calls this method only at shutdown. {@link SnapshotRequests} takes all other
+     * Takes the final snapshot; Ratis calls this method only at shutdown. {@link SnapshotScheduler} takes all other
      * snapshots.
      */
     @Override
@@ -340,14 +340,14 @@ public final class GroupStateMachine extends BaseStateMachine {
         try {
             return snapshotWriter.write();
         } catch (IOException e) {
-            return checkpoints.newestIndex(); // the next startup replays more of the log
+            return snapshotStorage.newestIndex(); // the next startup replays more of the log
         }
     }
 
     /** Deletes the files of interrupted snapshot transfers to this node. */
-    public void forgetBrokenTransfers() {
+    public void deletePartialSnapshots() {
         try {
-            checkpoints.incoming().deleteInterrupted();
+            snapshotStorage.incomingSnapshots().deleteInterruptedTransfers();
         } catch (IOException e) {
             logger.warn("cannot delete the remains of a snapshot: {}", e.toString());
         }
@@ -355,7 +355,7 @@ public final class GroupStateMachine extends BaseStateMachine {
 
     @Override
     public StateMachineStorage getStateMachineStorage() {
-        return checkpoints;
+        return snapshotStorage;
     }
 
     /**
@@ -365,42 +365,42 @@ public final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            checkpoints.acceptReceived();
+            snapshotStorage.acceptReceivedSnapshot();
         } catch (IOException e) {
             throw new UncheckedIOException(e); // nothing is replaced, and the leader resends the snapshot
         }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
         snapshotWriter.awaitIdle(); // Ratis replaces the snapshot root directory next
-        checkpoints.beginReplacement();
+        snapshotStorage.prepareForInstall();
     }
 
     /** Reloads the state after Ratis has installed a snapshot from the leader. */
     @Override
     public void reinitialize() throws IOException {
-        dropped.forget();
-        checkpoints.syncReplacement();
-        checkpoints.reload();
+        flushCorrector.reset();
+        snapshotStorage.syncInstalledSnapshot();
+        snapshotStorage.reload();
         // The old and new views may not fit in the heap together.
-        state = new AppliedState(view().unloaded(), state.term(), 0);
-        marked.forget();
-        afterUnloading.accept(view());
-        load();
+        state = new AppliedState(view().toLoadingPlaceholder(), state.term(), 0);
+        barrierView.clear();
+        unloadListener.accept(view());
+        loadSnapshot();
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         }
-        logger.atInfo().addKeyValue("index", applied.get()).log("installed a snapshot from the leader");
+        logger.atInfo().addKeyValue("index", appliedIndex.get()).log("installed a snapshot from the leader");
     }
 
     @Override
     public CompletableFuture<Void> truncate(long index) {
-        return dropped.dropFrom(index);
+        return flushCorrector.onCacheTruncated(index);
     }
 
     @Override
     public CompletableFuture<Void> flush(long index) {
-        dropped.flush();
+        flushCorrector.onFlush();
         return super.flush(index);
     }
 
@@ -408,17 +408,17 @@ public final class GroupStateMachine extends BaseStateMachine {
      * Returns the index of the last log entry that is guaranteed to be on disk, given the flush index that Ratis
      * reports.
      */
-    public long onDisk(long flushIndex) {
-        return dropped.onDisk(flushIndex);
+    public long durableIndex(long flushIndex) {
+        return flushCorrector.durableIndex(flushIndex);
     }
 
     @Override
-    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
         logger.error("the Raft log failed", cause);
         faults.report(
                 NodeFaults.Fault.LOG_FAILED,
-                "cannot write the Raft log in '" + DataLayout.raft(settings.storage()) + "': "
-                        + Futures.root(cause).getMessage() + "; check the disk, then start this node again");
+                "cannot write the Raft log in '" + DataLayout.raftDirectory(settings.storage()) + "': "
+                        + Futures.rootCause(cause).getMessage() + "; check the disk, then start this node again");
     }
 
     @Override
@@ -435,7 +435,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         snapshotWriter.close();
-        appliedMark.close();
+        appliedIndexFile.close();
         if (!closing) {
             faults.report(
                     NodeFaults.Fault.RAFT_STOPPED, "Ratis closed the state machine; see the log above for the cause");

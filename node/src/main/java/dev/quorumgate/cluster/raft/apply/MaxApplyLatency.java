@@ -13,32 +13,32 @@ final class MaxApplyLatency {
     private final LongSupplier nanoTime;
 
     /** The latency samples that no later sample has exceeded, longest and oldest first. */
-    private final Deque<Apply> longest = new ArrayDeque<>();
+    private final Deque<Sample> maxima = new ArrayDeque<>();
 
-    private record Apply(long endedNanos, long nanos) {}
+    private record Sample(long endNanos, long latencyNanos) {}
 
     MaxApplyLatency(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /** Records the latency of an entry that has just been applied, given its start time. */
-    synchronized void ended(long begunNanos) {
+    synchronized void recordApply(long startNanos) {
         long now = nanoTime.getAsLong();
-        while (!longest.isEmpty() && longest.getLast().nanos <= now - begunNanos) {
-            longest.removeLast();
+        while (!maxima.isEmpty() && maxima.getLast().latencyNanos <= now - startNanos) {
+            maxima.removeLast();
         }
-        longest.add(new Apply(now, now - begunNanos));
-        forgetOld(now);
+        maxima.add(new Sample(now, now - startNanos));
+        evictExpired(now);
     }
 
     synchronized Duration get() {
-        forgetOld(nanoTime.getAsLong());
-        return Duration.ofNanos(longest.isEmpty() ? 0 : longest.getFirst().nanos);
+        evictExpired(nanoTime.getAsLong());
+        return Duration.ofNanos(maxima.isEmpty() ? 0 : maxima.getFirst().latencyNanos);
     }
 
-    private void forgetOld(long now) {
-        while (!longest.isEmpty() && now - longest.getFirst().endedNanos > WINDOW.toNanos()) {
-            longest.removeFirst();
+    private void evictExpired(long now) {
+        while (!maxima.isEmpty() && now - maxima.getFirst().endNanos > WINDOW.toNanos()) {
+            maxima.removeFirst();
         }
     }
 }

@@ -27,7 +27,7 @@ public interface NodeFaults {
     void report(Fault fault, String detail);
 
     /** Returns recovery advice for a state machine bug, which is likely to affect all members. */
-    static String remedyForABug(Path storage) {
+    static String recoveryAdvice(Path storage) {
         return "If this happens on all members, stop them and run: quorumgate recover plan " + storage
                 + "; see 'An entry cannot be applied' in docs/operating/recovery.md";
     }

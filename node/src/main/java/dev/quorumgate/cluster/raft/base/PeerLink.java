@@ -18,9 +18,9 @@ public interface PeerLink {
      * Sends a command batch to the leader. The future never fails; a broken connection yields an unknown result.
      * Completing or canceling the future withdraws the batch on a best-effort basis.
      *
-     * @param mayHandOn true if a recipient that is not the leader may forward the batch to the leader
+     * @param mayForward true if a recipient that is not the leader may forward the batch to the leader
      */
-    CompletableFuture<ProposeResult> propose(Member member, Proposal proposal, boolean mayHandOn, Duration timeout);
+    CompletableFuture<ProposeResult> propose(Member member, Proposal proposal, boolean mayForward, Duration timeout);
 
     /** Asks the leader for a read index. */
     CompletableFuture<ReadIndexResult> readIndex(Member leader, Duration timeout);
@@ -32,12 +32,12 @@ public interface PeerLink {
      * Notifies a node that it was removed from the cluster.
      *
      * @param configurationIndex the log index of the configuration that excludes the node
-     * @param by the name of the leader that removed the node
+     * @param leaderName the name of the leader that removed the node
      */
-    CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String by, Duration timeout);
+    CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String leaderName, Duration timeout);
 
     /** Asks a peer whether the given node is still a cluster member. */
-    CompletableFuture<IsMemberReply> isMember(Member asked, NodeId id, Duration timeout);
+    CompletableFuture<IsMemberReply> isMember(Member peer, NodeId id, Duration timeout);
 
     /** Checks whether {@code host:port} accepts connections, without sending any data. */
     CompletableFuture<Boolean> canConnect(String address, Duration timeout);

@@ -18,9 +18,9 @@ public interface PeerRequests {
     /**
      * Appends another node's command batch to the log, if this node is the leader.
      *
-     * @param handOnWithin the timeout for forwarding the batch to the leader, or zero to forbid forwarding
+     * @param forwardTimeout the timeout for forwarding the batch to the leader, or zero to forbid forwarding
      */
-    CompletableFuture<ProposeResult> propose(Proposal proposal, Duration handOnWithin);
+    CompletableFuture<ProposeResult> propose(Proposal proposal, Duration forwardTimeout);
 
     CompletableFuture<ReadIndexResult> readIndex();
 
@@ -32,7 +32,7 @@ public interface PeerRequests {
     CompletableFuture<JoinReply> join(JoinRequest request);
 
     /** Handles a leader's notification that this node was removed from the cluster. */
-    void notifyRemoved(NodeId removed, long configurationIndex, String by);
+    void notifyRemoved(NodeId removed, long configurationIndex, String leaderName);
 
     /**
      * Returns whether the given node is a cluster member, or empty while this node knows no committed configuration.
@@ -45,13 +45,13 @@ public interface PeerRequests {
      * @return the entry's log index; fails with {@link dev.quorumgate.cluster.model.NotLeaderException} unless this
      *     node is the leader
      */
-    CompletableFuture<Long> mark();
+    CompletableFuture<Long> appendBarrier();
 
     /**
      * Returns the hashes of all groups as of the barrier entry at {@code index}, in grouping key order, or empty if
      * this node no longer retains that state view.
      */
-    Optional<Iterator<GroupDigest>> digests(long index);
+    Optional<Iterator<GroupDigest>> groupDigests(long index);
 
     /** Returns the current Raft term, or empty while Raft is not running. */
     Optional<Long> currentTerm();

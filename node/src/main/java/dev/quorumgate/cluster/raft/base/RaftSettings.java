@@ -12,10 +12,10 @@ import java.util.Optional;
  * A node's Raft settings.
  *
  * @param self this node
- * @param founders the members that bootstrap the cluster, including this node, or empty for a joining node. Ignored
+ * @param initialMembers the members that bootstrap the cluster, including this node, or empty for a joining node. Ignored
  *     once the data directory has a Raft configuration
  * @param joinState the node's membership status according to its data directory
- * @param beganEmpty true if the node bootstrapped its cluster alone and without data, which enables the
+ * @param bootstrappedEmpty true if the node bootstrapped its cluster alone and without data, which enables the
  *     {@link ForeignMembership} check
  * @param listenHost the address to bind for Raft
  * @param listenPort the port to bind for Raft
@@ -31,9 +31,9 @@ import java.util.Optional;
  */
 public record RaftSettings(
         Member self,
-        Optional<InitialMembers> founders,
+        Optional<InitialMembers> initialMembers,
         JoinState joinState,
-        boolean beganEmpty,
+        boolean bootstrappedEmpty,
         String listenHost,
         int listenPort,
         Optional<MutualTls> tls,
@@ -60,23 +60,23 @@ public record RaftSettings(
     }
 
     /** The timeout for a single request to the leader, needed because a hung leader still accepts connections. */
-    public static final Duration TRY_TIMEOUT = Duration.ofSeconds(2);
+    public static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The longer request timeout for retries, which allows for slow networks. */
-    public static final Duration TRY_TIMEOUT_MAX = Duration.ofSeconds(8);
+    public static final Duration ATTEMPT_TIMEOUT_MAX = Duration.ofSeconds(8);
 
     /**
      * The command size that every node accepts from other members, regardless of its local limit. Equals the default
      * maximum command size.
      */
-    private static final int COMMAND_BYTES_OF_ALL = 16 << 20;
+    private static final int GUARANTEED_COMMAND_BYTES = 16 << 20;
 
     /**
      * Returns how long after its first attempt a batch may be retried. The batch's first result must be cached for this
      * period.
      */
-    public Duration retriedFor() {
-        return pushTimeout.plus(TRY_TIMEOUT_MAX.multipliedBy(2));
+    public Duration retryPeriod() {
+        return pushTimeout.plus(ATTEMPT_TIMEOUT_MAX.multipliedBy(2));
     }
 
     /** Returns the maximum log entry size, which fits one command of the maximum size. */
@@ -86,6 +86,6 @@ public record RaftSettings(
 
     /** Returns the maximum log entry size for a node with the given maximum command size. */
     public static int entryBytesMax(int commandBytesMax) {
-        return Math.addExact(Math.max(commandBytesMax, COMMAND_BYTES_OF_ALL), 64 << 10);
+        return Math.addExact(Math.max(commandBytesMax, GUARANTEED_COMMAND_BYTES), 64 << 10);
     }
 }

@@ -12,7 +12,7 @@ public sealed interface ReadIndexResult {
     /**
      * No read index is available, because no quorum confirmed the leader.
      *
-     * @param silentMembers the names of the voters that did not respond
+     * @param unreachableMembers the names of the voters that did not respond
      */
-    record Unconfirmed(String reason, List<String> silentMembers) implements ReadIndexResult {}
+    record Unconfirmed(String reason, List<String> unreachableMembers) implements ReadIndexResult {}
 }

@@ -8,10 +8,10 @@ import java.util.Optional;
  */
 public interface WriteAdmission {
     /** Returns the reason to reject all pushes, or empty if pushes can be stored or this node is not the leader. */
-    Optional<String> refusesPushesBecause();
+    Optional<String> pushRejectionReason();
 
     /** Returns whether the other members' entry size limits are known. A new leader must first request them. */
-    boolean knowsEntryLimits();
+    boolean hasEntryLimits();
 
     /**
      * Returns the highest log format that all members can read, or 0 if the format is unknown or this node is not the
@@ -26,14 +26,14 @@ public interface WriteAdmission {
     TableQuota tableQuota();
 
     /** Returns the maximum uncompressed entry size that the member with the least memory can handle. */
-    long unpackedBytesMax();
+    long uncompressedBytesMax();
 
     /** Makes a new leader request the other members' limits immediately. */
-    void askOthers();
+    void requestMemberLimits();
 
     /**
      * Returns the reason why another member cannot store an entry of the given size, or empty if the entry exceeds no
      * known limit.
      */
-    Optional<String> refusesEntryBecause(int bytes);
+    Optional<String> entryRejectionReason(int bytes);
 }

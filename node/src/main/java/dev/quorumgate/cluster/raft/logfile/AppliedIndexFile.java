@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
  *       index may be too low, but never too high.
  *   <li>{@code log-may-be-empty} permits an empty log, because no entry has been applied since the file was written.
  *       Once an entry is applied, Ratis always retains at least the latest entries, except right after installing a
- *       snapshot from the leader ({@link SnapshotDirectory#isReceived}).
+ *       snapshot from the leader ({@link SnapshotDirectory#isFromLeader}).
  * </ul>
  */
 public final class AppliedIndexFile implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(AppliedIndexFile.class);
 
-    private static final String EMPTY_LOG = "log-may-be-empty";
-    private static final String INDEX = "applied";
+    private static final String EMPTY_LOG_MARKER = "log-may-be-empty";
+    private static final String INDEX_FILE = "applied";
 
     /**
      * The file size: the index followed by its bitwise complement, which detects the garbage that a power failure can
@@ -37,8 +37,8 @@ public final class AppliedIndexFile implements AutoCloseable {
      */
     private static final int INDEX_BYTES = 2 * Long.BYTES;
 
-    private final Path group;
-    private final Path emptyLog;
+    private final Path groupDirectory;
+    private final Path emptyLogMarker;
     private final Path indexFile;
 
     /**
@@ -47,21 +47,21 @@ public final class AppliedIndexFile implements AutoCloseable {
      */
     private boolean mayBeEmpty = true;
 
-    private @Nullable RandomAccessFile open;
-    private long written;
+    private @Nullable RandomAccessFile openFile;
+    private long writtenIndex;
 
-    public AppliedIndexFile(Path group) {
-        this.group = group;
-        this.emptyLog = group.resolve(EMPTY_LOG);
-        this.indexFile = group.resolve(INDEX);
+    public AppliedIndexFile(Path groupDirectory) {
+        this.groupDirectory = groupDirectory;
+        this.emptyLogMarker = groupDirectory.resolve(EMPTY_LOG_MARKER);
+        this.indexFile = groupDirectory.resolve(INDEX_FILE);
     }
 
-    boolean allowsEmptyLog() {
-        return Files.exists(emptyLog);
+    boolean isEmptyLogAllowed() {
+        return Files.exists(emptyLogMarker);
     }
 
     /** Returns the index of the last entry known to have been applied, or -1 if no valid index is recorded. */
-    long index() throws IOException {
+    long readIndex() throws IOException {
         byte[] bytes = Files.exists(indexFile) ? Files.readAllBytes(indexFile) : new byte[0];
         if (bytes.length != INDEX_BYTES) {
             return -1;
@@ -73,17 +73,17 @@ public final class AppliedIndexFile implements AutoCloseable {
 
     /** Durably records that the Raft log may be empty. */
     public void allowEmptyLog() throws IOException {
-        Files.write(emptyLog, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        Files.write(emptyLogMarker, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         Files.deleteIfExists(indexFile);
-        DurableFile.sync(group);
+        DurableFile.sync(groupDirectory);
     }
 
     /**
      * Records that an entry was applied, and must therefore be in the log. Losing this update in a crash is harmless.
      */
-    public void entryApplied(long index) {
+    public void recordApplied(long index) {
         if (mayBeEmpty) {
-            mayBeEmpty = !emptyLog.toFile().delete() && allowsEmptyLog();
+            mayBeEmpty = !emptyLogMarker.toFile().delete() && isEmptyLogAllowed();
         }
         try {
             write(index);
@@ -93,28 +93,28 @@ public final class AppliedIndexFile implements AutoCloseable {
     }
 
     private void write(long index) throws IOException {
-        RandomAccessFile file = open;
+        RandomAccessFile file = openFile;
         if (file == null) {
-            written = index();
+            writtenIndex = readIndex();
             file = new RandomAccessFile(indexFile.toFile(), "rw");
-            open = file;
+            openFile = file;
         }
-        if (index > written) { // a restart reapplies earlier entries
+        if (index > writtenIndex) { // a restart reapplies earlier entries
             file.seek(0);
             file.write(ByteBuffer.allocate(INDEX_BYTES)
                     .putLong(index)
                     .putLong(~index)
                     .array());
-            written = index;
+            writtenIndex = index;
         }
     }
 
     /** Closes the index file. Call only after the last entry has been applied. */
     @Override
     public void close() {
-        if (open != null) {
+        if (openFile != null) {
             try {
-                open.close();
+                openFile.close();
             } catch (IOException e) {
                 logger.debug("cannot close '{}'", indexFile, e);
             }

@@ -30,53 +30,53 @@ public final class LogCheck {
      * @throws IOException if the log is corrupt; the message gives the location and the remedy
      */
     public static int run(Path storage, String clusterId, NodeId self) throws IOException {
-        OfflineRaftStorage raft = OfflineRaftStorage.in(storage, clusterId);
-        OfflineLog.End end = checkedEnd(raft, storage, self);
-        if (end.torn().isPresent()) {
-            cutOff(end.torn().get());
+        OfflineRaftStorage raft = OfflineRaftStorage.of(storage, clusterId);
+        OfflineLog.ScanResult scan = validateLog(raft, storage, self);
+        if (scan.tornWrite().isPresent()) {
+            truncateTornEntry(scan.tornWrite().get());
         }
-        if (end.misnamed().isPresent()) {
-            LogSegmentFile segment = end.misnamed().get();
-            Path renamed = segment.endingWith(end.last().index());
+        if (scan.misnamedSegment().isPresent()) {
+            LogSegmentFile segment = scan.misnamedSegment().get();
+            Path renamed = segment.pathWithLastIndex(scan.lastIntact().index());
             Files.move(segment.path(), renamed, StandardCopyOption.ATOMIC_MOVE);
             logger.warn(
                     "log segment '{}' ended with entry {}, which can happen if the node stopped while Ratis was dropping entries that were never committed; renamed it to '{}'",
                     segment.path(),
-                    end.last().index(),
+                    scan.lastIntact().index(),
                     renamed.getFileName());
         }
-        if (snapshotIndex(raft) > end.last().index()) {
+        if (newestSnapshotIndex(raft) > scan.lastIntact().index()) {
             // Ratis will delete the whole log. An operator may have copied the snapshot from another member.
-            new AppliedIndexFile(DataLayout.group(storage, clusterId)).allowEmptyLog();
+            new AppliedIndexFile(DataLayout.raftGroupDirectory(storage, clusterId)).allowEmptyLog();
         }
-        return end.largestBytes();
+        return scan.largestEntryBytes();
     }
 
     /** Validates the log like {@link #run}, but modifies no files. */
     public static void dryRun(Path storage, String clusterId, NodeId self) throws IOException {
-        checkedEnd(OfflineRaftStorage.in(storage, clusterId), storage, self);
+        validateLog(OfflineRaftStorage.of(storage, clusterId), storage, self);
     }
 
-    private static OfflineLog.End checkedEnd(OfflineRaftStorage raft, Path storage, NodeId self) throws IOException {
-        OfflineLog.End end = raft.log().check();
-        if (end.damage().isPresent()) {
-            throw damaged(storage, end.damage().get());
+    private static OfflineLog.ScanResult validateLog(OfflineRaftStorage raft, Path storage, NodeId self) throws IOException {
+        OfflineLog.ScanResult scan = raft.openLog().scan();
+        if (scan.corruption().isPresent()) {
+            throw corruptLogException(storage, scan.corruption().get());
         }
-        long stored = Math.max(end.last().index(), snapshotIndex(raft));
-        if (stored < raft.lastProven(self)) {
-            throw damaged(storage, OfflineRaftStorage.endMissing(stored, raft.lastProven(self)));
+        long storedIndex = Math.max(scan.lastIntact().index(), newestSnapshotIndex(raft));
+        if (storedIndex < raft.knownAppliedIndex(self)) {
+            throw corruptLogException(storage, OfflineRaftStorage.missingTailMessage(storedIndex, raft.knownAppliedIndex(self)));
         }
-        return end;
+        return scan;
     }
 
-    private static long snapshotIndex(OfflineRaftStorage raft) throws IOException {
+    private static long newestSnapshotIndex(OfflineRaftStorage raft) throws IOException {
         return raft.snapshots().stream()
-                .mapToLong(each -> each.at().index())
+                .mapToLong(each -> each.position().index())
                 .max()
                 .orElse(-1);
     }
 
-    private static void cutOff(OfflineLog.Torn torn) throws IOException {
+    private static void truncateTornEntry(OfflineLog.TornWrite torn) throws IOException {
         try (FileChannel file = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
             file.truncate(torn.position());
             file.force(true);
@@ -89,8 +89,8 @@ public final class LogCheck {
                 torn.file());
     }
 
-    private static IOException damaged(Path storage, String what) {
-        return new IOException("the Raft log in '" + DataLayout.raft(storage) + "' is damaged: " + what
+    private static IOException corruptLogException(Path storage, String detail) {
+        return new IOException("the Raft log in '" + DataLayout.raftDirectory(storage) + "' is damaged: " + detail
                 + ". Nothing was changed. To continue, put an intact copy of the data directory back, or replace this member with one that has an empty data directory: quorumgate member replace. If there is neither a copy nor another member, 'quorumgate recover plan "
                 + storage + "' shows what can still be read");
     }

@@ -24,61 +24,61 @@ public final class OfflineLog {
     }
 
     /** Receives the entries of a Raft log in log order. */
-    public interface Entries {
-        void batch(LogPosition at, PartialEntry entry) throws IOException;
+    public interface EntryVisitor {
+        void onBatch(LogPosition position, PartiallyDecodedEntry entry) throws IOException;
 
-        void configuration(LogPosition at, ClusterConfiguration members) throws IOException;
+        void onConfiguration(LogPosition position, ClusterConfiguration members) throws IOException;
 
         /** Receives an internal Ratis entry, which has neither commands nor a configuration. */
-        void other(LogPosition at) throws IOException;
+        void onInternalEntry(LogPosition position) throws IOException;
     }
 
     /**
      * The result of scanning the log up to its end or the first corruption.
      *
-     * @param last the position of the last intact entry
-     * @param damage a description of the corruption that stopped the scan, if any
-     * @param torn the partially written entry after the last intact entry, if any
-     * @param misnamed the last segment, if it ends at the last intact entry but its file name claims a later index
-     * @param largestBytes the size of the largest entry
+     * @param lastIntact the position of the last intact entry
+     * @param corruption a description of the corruption that stopped the scan, if any
+     * @param tornWrite the partially written entry after the last intact entry, if any
+     * @param misnamedSegment the last segment, if it ends at the last intact entry but its file name claims a later index
+     * @param largestEntryBytes the size of the largest entry
      */
-    record End(
-            LogPosition last,
-            Optional<String> damage,
-            Optional<Torn> torn,
-            Optional<LogSegmentFile> misnamed,
-            int largestBytes) {}
+    record ScanResult(
+            LogPosition lastIntact,
+            Optional<String> corruption,
+            Optional<TornWrite> tornWrite,
+            Optional<LogSegmentFile> misnamedSegment,
+            int largestEntryBytes) {}
 
     /**
      * A partially written log entry, of which {@code file} contains {@code bytes} bytes starting at {@code position}.
      */
-    record Torn(Path file, long index, int position, int bytes) {}
+    record TornWrite(Path file, long index, int position, int bytes) {}
 
-    static OfflineLog in(Path current) throws IOException {
-        if (!Files.isDirectory(current)) {
+    static OfflineLog of(Path logDirectory) throws IOException {
+        if (!Files.isDirectory(logDirectory)) {
             return new OfflineLog(List.of());
         }
-        return new OfflineLog(LogSegmentFile.in(current));
+        return new OfflineLog(LogSegmentFile.list(logDirectory));
     }
 
     /** Scans the whole log for corruption. */
-    End check() throws IOException {
-        Run run = new Run(LogPosition.START, (segment, entry) -> {});
-        run.readAll(segments);
-        return run.end();
+    ScanResult scan() throws IOException {
+        LogScanner scanner = new LogScanner(LogPosition.START, (segment, entry) -> {});
+        scanner.readAll(segments);
+        return scanner.toResult();
     }
 
     /** Returns the last configuration entry at or before {@code indexMax}, if any. */
-    Optional<LogEntryProto> lastConfiguration(long indexMax) throws IOException {
-        List<LogEntryProto> found = new ArrayList<>();
-        Run run = new Run(LogPosition.START, (segment, entry) -> {
+    Optional<LogEntryProto> findLastConfiguration(long indexMax) throws IOException {
+        List<LogEntryProto> configurations = new ArrayList<>();
+        LogScanner scanner = new LogScanner(LogPosition.START, (segment, entry) -> {
             LogEntryProto parsed = segment.parse(entry);
             if (parsed.hasConfigurationEntry() && parsed.getIndex() <= indexMax) {
-                found.add(parsed);
+                configurations.add(parsed);
             }
         });
-        run.readAll(segments);
-        return found.stream().reduce((earlier, later) -> later);
+        scanner.readAll(segments);
+        return configurations.stream().reduce((earlier, later) -> later);
     }
 
     /** Returns whether all log segment files are empty. */
@@ -93,103 +93,103 @@ public final class OfflineLog {
      * @return a description of the corruption or gap in the requested range, or empty if the range is intact
      * @throws IOException if an entry has a newer format, the visitor fails, or a file is unreadable
      */
-    public Optional<String> read(LogPosition after, Entries entries) throws IOException {
-        List<LogSegmentFile> behind =
-                segments.stream().filter(each -> each.last() > after.index()).toList();
-        if (!behind.isEmpty() && behind.get(0).first() > after.index() + 1) {
-            return Optional.of(missing(after.index() + 1, behind.get(0)));
+    public Optional<String> read(LogPosition startAfter, EntryVisitor visitor) throws IOException {
+        List<LogSegmentFile> laterSegments =
+                segments.stream().filter(each -> each.lastIndex() > startAfter.index()).toList();
+        if (!laterSegments.isEmpty() && laterSegments.get(0).firstIndex() > startAfter.index() + 1) {
+            return Optional.of(missingEntryMessage(startAfter.index() + 1, laterSegments.get(0)));
         }
-        Run run = new Run(after, (segment, entry) -> pass(entry.place(), segment.parse(entry), entries));
-        run.readAll(behind);
-        return run.end().damage();
+        LogScanner scanner = new LogScanner(startAfter, (segment, entry) -> dispatchEntry(entry.position(), segment.parse(entry), visitor));
+        scanner.readAll(laterSegments);
+        return scanner.toResult().corruption();
     }
 
-    private static void pass(LogPosition at, LogEntryProto entry, Entries entries) throws IOException {
+    private static void dispatchEntry(LogPosition position, LogEntryProto entry, EntryVisitor visitor) throws IOException {
         switch (entry.getLogEntryBodyCase()) {
-            case STATEMACHINELOGENTRY -> entries.batch(at, PartialEntry.of(entry));
-            case CONFIGURATIONENTRY -> entries.configuration(at, OfflineRaftStorage.configuration(entry));
-            case METADATAENTRY, LOGENTRYBODY_NOT_SET -> entries.other(at);
+            case STATEMACHINELOGENTRY -> visitor.onBatch(position, PartiallyDecodedEntry.of(entry));
+            case CONFIGURATIONENTRY -> visitor.onConfiguration(position, OfflineRaftStorage.toConfiguration(entry));
+            case METADATAENTRY, LOGENTRYBODY_NOT_SET -> visitor.onInternalEntry(position);
         }
     }
 
-    private static String missing(long index, LogSegmentFile next) {
+    private static String missingEntryMessage(long index, LogSegmentFile next) {
         return "entry " + index + " of the log is missing: the next log segment is '" + next.path() + "'";
     }
 
-    private interface Taker {
-        void take(SegmentBytes segment, SegmentBytes.Entry entry) throws IOException;
+    private interface EntryConsumer {
+        void accept(LogSegmentBuffer segment, LogSegmentBuffer.Entry entry) throws IOException;
     }
 
     /**
      * A single pass over the log that validates each entry, and hands the entries after a given position to a consumer.
      */
-    private static final class Run {
-        private final LogPosition after;
-        private final Taker taker;
-        private final SegmentBytes bytes = new SegmentBytes();
-        private LogPosition last = LogPosition.START;
-        private Optional<String> damage = Optional.empty();
-        private Optional<Torn> torn = Optional.empty();
-        private Optional<LogSegmentFile> misnamed = Optional.empty();
-        private int largestBytes;
+    private static final class LogScanner {
+        private final LogPosition startAfter;
+        private final EntryConsumer consumer;
+        private final LogSegmentBuffer bytes = new LogSegmentBuffer();
+        private LogPosition lastIntact = LogPosition.START;
+        private Optional<String> corruption = Optional.empty();
+        private Optional<TornWrite> tornWrite = Optional.empty();
+        private Optional<LogSegmentFile> misnamedSegment = Optional.empty();
+        private int largestEntryBytes;
 
-        Run(LogPosition after, Taker taker) {
-            this.after = after;
-            this.taker = taker;
+        LogScanner(LogPosition startAfter, EntryConsumer consumer) {
+            this.startAfter = startAfter;
+            this.consumer = consumer;
         }
 
-        End end() {
-            return new End(last, damage, torn, misnamed, largestBytes);
+        ScanResult toResult() {
+            return new ScanResult(lastIntact, corruption, tornWrite, misnamedSegment, largestEntryBytes);
         }
 
         void readAll(List<LogSegmentFile> segments) throws IOException {
             for (LogSegmentFile segment : segments) {
                 if (segment.equals(segments.get(0))) {
-                    last = new LogPosition(last.term(), segment.first() - 1);
+                    lastIntact = new LogPosition(lastIntact.term(), segment.firstIndex() - 1);
                 }
-                if (torn.isPresent() || segment.first() > last.index() + 1) {
-                    damage = Optional.of(missing(last.index() + 1, segment));
-                } else if (segment.first() <= last.index()) {
-                    damage = Optional.of("log segment '" + segment.path() + "' starts with entry " + segment.first()
+                if (tornWrite.isPresent() || segment.firstIndex() > lastIntact.index() + 1) {
+                    corruption = Optional.of(missingEntryMessage(lastIntact.index() + 1, segment));
+                } else if (segment.firstIndex() <= lastIntact.index()) {
+                    corruption = Optional.of("log segment '" + segment.path() + "' starts with entry " + segment.firstIndex()
                             + ", which another segment has as well");
                 } else {
-                    read(segment, segment.equals(segments.get(segments.size() - 1)));
+                    readSegment(segment, segment.equals(segments.get(segments.size() - 1)));
                 }
-                if (damage.isPresent()) {
+                if (corruption.isPresent()) {
                     return;
                 }
             }
         }
 
-        private void read(LogSegmentFile segment, boolean isLast) throws IOException {
-            load(segment);
-            if (segment.isOpen() && bytes.isUnused()) {
+        private void readSegment(LogSegmentFile segment, boolean isLast) throws IOException {
+            loadSegment(segment);
+            if (segment.isOpen() && bytes.isEmpty()) {
                 return; // the node stopped right after creating the file
             }
             if (!bytes.hasHeader()) {
-                note(segment, 0, "it has an invalid segment header");
+                recordCorruption(segment, 0, "it has an invalid segment header");
                 return;
             }
-            int at = SegmentBytes.headerBytes();
-            while (damage.isEmpty() && last.index() < segment.last() && !bytes.isZero(at, bytes.size())) {
-                Optional<SegmentBytes.Entry> entry = next(at);
+            int offset = LogSegmentBuffer.headerBytes();
+            while (corruption.isEmpty() && lastIntact.index() < segment.lastIndex() && !bytes.isAllZeros(offset, bytes.size())) {
+                Optional<LogSegmentBuffer.Entry> entry = readEntry(offset);
                 if (entry.isPresent()) {
-                    take(segment, at, entry.get());
-                    at = entry.get().next();
-                } else if (segment.isOpen() && TornEntry.isAt(bytes, at)) {
-                    torn = Optional.of(new Torn(segment.path(), last.index() + 1, at, bytes.endOfWritten() - at));
+                    processEntry(segment, offset, entry.get());
+                    offset = entry.get().nextFrameOffset();
+                } else if (segment.isOpen() && TornEntryDetector.isTornEntry(bytes, offset)) {
+                    tornWrite = Optional.of(new TornWrite(segment.path(), lastIntact.index() + 1, offset, bytes.dataEndOffset() - offset));
                     return;
                 } else {
-                    note(segment, at, "entry " + (last.index() + 1) + " does not match its length and checksum");
+                    recordCorruption(segment, offset, "entry " + (lastIntact.index() + 1) + " does not match its length and checksum");
                 }
             }
-            if (damage.isEmpty() && !segment.isOpen() && last.index() < segment.last()) {
-                if (isLast && at == bytes.size() && last.index() >= segment.first()) {
+            if (corruption.isEmpty() && !segment.isOpen() && lastIntact.index() < segment.lastIndex()) {
+                if (isLast && offset == bytes.size() && lastIntact.index() >= segment.firstIndex()) {
                     // To drop uncommitted entries, Ratis deletes later segments, shortens this one, and then renames
                     // it. The node was killed before the last step.
-                    misnamed = Optional.of(segment);
+                    misnamedSegment = Optional.of(segment);
                 } else {
-                    note(segment, at, "it ends there, without entry " + (last.index() + 1));
+                    recordCorruption(segment, offset, "it ends there, without entry " + (lastIntact.index() + 1));
                 }
             }
         }
@@ -198,20 +198,20 @@ public final class OfflineLog {
          * Reads the entry at the given offset. Skips corrupt entries up to the scan's start position, because the
          * snapshot covers them.
          */
-        private Optional<SegmentBytes.Entry> next(int at) {
-            Optional<SegmentBytes.Entry> entry = bytes.entryAt(at);
-            if (entry.isPresent() || last.index() >= after.index()) {
+        private Optional<LogSegmentBuffer.Entry> readEntry(int offset) {
+            Optional<LogSegmentBuffer.Entry> entry = bytes.entryAt(offset);
+            if (entry.isPresent() || lastIntact.index() >= startAfter.index()) {
                 return entry;
             }
-            Optional<SegmentBytes.Entry> later = bytes.entryBehind(at)
+            Optional<LogSegmentBuffer.Entry> later = bytes.findEntryAfter(offset)
                     .filter(each ->
-                            each.place().index() > last.index() && each.place().index() <= after.index() + 1);
+                            each.position().index() > lastIntact.index() && each.position().index() <= startAfter.index() + 1);
             later.ifPresent(
-                    each -> last = new LogPosition(last.term(), each.place().index() - 1));
+                    each -> lastIntact = new LogPosition(lastIntact.term(), each.position().index() - 1));
             return later;
         }
 
-        private void load(LogSegmentFile segment) throws IOException {
+        private void loadSegment(LogSegmentFile segment) throws IOException {
             try {
                 bytes.read(segment.path());
             } catch (IOException e) {
@@ -220,32 +220,32 @@ public final class OfflineLog {
             }
         }
 
-        private void take(LogSegmentFile segment, int at, SegmentBytes.Entry entry) throws IOException {
-            LogPosition place = entry.place();
-            boolean isWanted = place.index() > after.index();
-            long termBefore = isWanted ? Math.max(last.term(), after.term()) : last.term();
-            if (place.index() != last.index() + 1) {
-                note(
+        private void processEntry(LogSegmentFile segment, int offset, LogSegmentBuffer.Entry entry) throws IOException {
+            LogPosition position = entry.position();
+            boolean isInRange = position.index() > startAfter.index();
+            long previousTerm = isInRange ? Math.max(lastIntact.term(), startAfter.term()) : lastIntact.term();
+            if (position.index() != lastIntact.index() + 1) {
+                recordCorruption(
                         segment,
-                        at,
-                        "found entry " + place.index() + " where entry " + (last.index() + 1) + " was expected");
-            } else if (place.term() < termBefore) {
-                note(
+                        offset,
+                        "found entry " + position.index() + " where entry " + (lastIntact.index() + 1) + " was expected");
+            } else if (position.term() < previousTerm) {
+                recordCorruption(
                         segment,
-                        at,
-                        "entry " + place.index() + " has term " + place.term() + ", but the previous entry has term "
-                                + termBefore);
+                        offset,
+                        "entry " + position.index() + " has term " + position.term() + ", but the previous entry has term "
+                                + previousTerm);
             } else {
-                last = place;
-                largestBytes = Math.max(largestBytes, entry.to() - entry.from());
-                if (isWanted) {
-                    taker.take(bytes, entry);
+                lastIntact = position;
+                largestEntryBytes = Math.max(largestEntryBytes, entry.endOffset() - entry.startOffset());
+                if (isInRange) {
+                    consumer.accept(bytes, entry);
                 }
             }
         }
 
-        private void note(LogSegmentFile segment, int at, String what) {
-            damage = Optional.of("log segment '" + segment.path() + "' is damaged at byte " + at + ": " + what);
+        private void recordCorruption(LogSegmentFile segment, int offset, String detail) {
+            corruption = Optional.of("log segment '" + segment.path() + "' is damaged at byte " + offset + ": " + detail);
         }
     }
 }

@@ -22,37 +22,37 @@ import org.apache.ratis.util.ProtoUtils;
 
 /** Read-only access to the Ratis files in a stopped node's data directory. */
 public final class OfflineRaftStorage {
-    private final Path group;
-    private final Path live;
+    private final Path groupDirectory;
+    private final Path liveDirectory;
 
-    private OfflineRaftStorage(Path group, Path live) {
-        this.group = group;
-        this.live = live;
+    private OfflineRaftStorage(Path groupDirectory, Path liveDirectory) {
+        this.groupDirectory = groupDirectory;
+        this.liveDirectory = liveDirectory;
     }
 
     /** Returns the Raft storage of the given cluster within a data directory. The files need not exist. */
-    public static OfflineRaftStorage in(Path storage, String clusterId) {
-        return new OfflineRaftStorage(DataLayout.group(storage, clusterId), DataLayout.live(storage));
+    public static OfflineRaftStorage of(Path storage, String clusterId) {
+        return new OfflineRaftStorage(DataLayout.raftGroupDirectory(storage, clusterId), DataLayout.liveStoreDirectory(storage));
     }
 
     /**
      * Returns the directory of the live RocksDB database, which is recreated from a snapshot at each startup and is not
      * needed while the node is stopped.
      */
-    public Path live() {
-        return live;
+    public Path liveStoreDirectory() {
+        return liveDirectory;
     }
 
     /** Returns the node's persisted Raft term, or empty if the vote file is missing or invalid. */
-    public OptionalLong term() throws IOException {
-        Path file = current().resolve(VoteFile.NAME);
+    public OptionalLong readTerm() throws IOException {
+        Path file = logDirectory().resolve(VoteFile.FILE_NAME);
         if (!Files.exists(file)) {
             return OptionalLong.empty();
         }
-        Properties lines = new Properties();
-        try (Reader text = Files.newBufferedReader(file)) {
-            lines.load(text);
-            return OptionalLong.of(Long.parseLong(lines.getProperty("term", "")));
+        Properties properties = new Properties();
+        try (Reader reader = Files.newBufferedReader(file)) {
+            properties.load(reader);
+            return OptionalLong.of(Long.parseLong(properties.getProperty("term", "")));
         } catch (IllegalArgumentException e) {
             return OptionalLong.empty();
         }
@@ -60,13 +60,13 @@ public final class OfflineRaftStorage {
 
     /** Returns all snapshots, newest first. */
     public List<SnapshotDirectory> snapshots() throws IOException {
-        Path all = DataLayout.snapshots(group);
-        return Files.isDirectory(all) ? SnapshotDirectory.in(all) : List.of();
+        Path snapshotRoot = DataLayout.snapshotsDirectory(groupDirectory);
+        return Files.isDirectory(snapshotRoot) ? SnapshotDirectory.list(snapshotRoot) : List.of();
     }
 
     /** Returns the cluster membership as of the last applied entry. The log may contain a newer configuration. */
     public Optional<ClusterConfiguration> appliedConfiguration() throws IOException {
-        return StoredConfiguration.read(group);
+        return StoredConfiguration.read(groupDirectory);
     }
 
     /**
@@ -74,19 +74,19 @@ public final class OfflineRaftStorage {
      * newer configuration.
      */
     Optional<LogEntryProto> lastAppliedConfigurationInLog() throws IOException {
-        long snapshot = newestSnapshot().index();
-        return log().check().last().index() < snapshot
+        long snapshotIndex = newestSnapshotPosition().index();
+        return openLog().scan().lastIntact().index() < snapshotIndex
                 ? Optional.empty()
-                : log().lastConfiguration(Math.max(snapshot, new AppliedIndexFile(group).index()));
+                : openLog().findLastConfiguration(Math.max(snapshotIndex, new AppliedIndexFile(groupDirectory).readIndex()));
     }
 
     /** Returns the term of the last entry in the log or in a snapshot. */
     public long lastTerm() throws IOException {
-        return Math.max(log().check().last().term(), newestSnapshot().term());
+        return Math.max(openLog().scan().lastIntact().term(), newestSnapshotPosition().term());
     }
 
-    private LogPosition newestSnapshot() throws IOException {
-        return snapshots().stream().map(SnapshotDirectory::at).findFirst().orElse(LogPosition.START);
+    private LogPosition newestSnapshotPosition() throws IOException {
+        return snapshots().stream().map(SnapshotDirectory::position).findFirst().orElse(LogPosition.START);
     }
 
     /**
@@ -95,45 +95,45 @@ public final class OfflineRaftStorage {
      * in a single-member cluster, because the leader of a larger cluster also sends configurations that are ahead of
      * the log.
      */
-    public long lastProven(NodeId self) throws IOException {
-        return Math.max(new AppliedIndexFile(group).index(), lastOwnConfiguration(self));
+    public long knownAppliedIndex(NodeId self) throws IOException {
+        return Math.max(new AppliedIndexFile(groupDirectory).readIndex(), singleMemberConfigIndex(self));
     }
 
-    private long lastOwnConfiguration(NodeId self) throws IOException {
+    private long singleMemberConfigIndex(NodeId self) throws IOException {
         return appliedConfiguration()
                 .filter(members -> members.formerVoters().isEmpty()
-                        && members.all().stream().map(Member::id).toList().equals(List.of(self)))
+                        && members.allMembers().stream().map(Member::id).toList().equals(List.of(self)))
                 .map(ClusterConfiguration::index)
                 .orElse(-1L);
     }
 
     /** Returns the error message for a log that ends before an entry that the node has already applied. */
-    public static String endMissing(long stored, long proven) {
-        return "the log ends with entry " + stored + ", but this node has applied entry " + proven
+    public static String missingTailMessage(long storedIndex, long appliedIndex) {
+        return "the log ends with entry " + storedIndex + ", but this node has applied entry " + appliedIndex
                 + "; a log segment is missing or empty";
     }
 
     /** Returns whether any log segment is non-empty. */
     boolean hasLog() throws IOException {
-        return !log().isEmpty();
+        return !openLog().isEmpty();
     }
 
-    public OfflineLog log() throws IOException {
-        return OfflineLog.in(current());
+    public OfflineLog openLog() throws IOException {
+        return OfflineLog.of(logDirectory());
     }
 
-    static ClusterConfiguration configuration(LogEntryProto entry) {
+    static ClusterConfiguration toConfiguration(LogEntryProto entry) {
         List<RaftPeer> voters =
                 ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList());
-        List<RaftPeer> others =
+        List<RaftPeer> nonVoters =
                 ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getListenersList());
-        List<RaftPeer> former =
+        List<RaftPeer> formerVoters =
                 ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getOldPeersList());
         return new ClusterConfiguration(
-                entry.getIndex(), RatisPeers.members(voters), RatisPeers.members(others), RatisPeers.members(former));
+                entry.getIndex(), RatisPeers.toMembers(voters), RatisPeers.toMembers(nonVoters), RatisPeers.toMembers(formerVoters));
     }
 
-    private Path current() {
-        return DataLayout.current(group);
+    private Path logDirectory() {
+        return DataLayout.logDirectory(groupDirectory);
     }
 }

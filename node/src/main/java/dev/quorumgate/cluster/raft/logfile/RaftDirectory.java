@@ -18,16 +18,16 @@ import java.util.UUID;
 public final class RaftDirectory {
     private final Path storage;
     private final String clusterId;
-    private final Path group;
-    private final OfflineRaftStorage content;
-    private final AppliedIndexFile applied;
+    private final Path groupDirectory;
+    private final OfflineRaftStorage raftStorage;
+    private final AppliedIndexFile appliedIndexFile;
 
     private RaftDirectory(Path storage, String clusterId) {
         this.storage = storage;
         this.clusterId = clusterId;
-        this.group = DataLayout.group(storage, clusterId);
-        this.content = OfflineRaftStorage.in(storage, clusterId);
-        this.applied = new AppliedIndexFile(group);
+        this.groupDirectory = DataLayout.raftGroupDirectory(storage, clusterId);
+        this.raftStorage = OfflineRaftStorage.of(storage, clusterId);
+        this.appliedIndexFile = new AppliedIndexFile(groupDirectory);
     }
 
     /**
@@ -43,41 +43,41 @@ public final class RaftDirectory {
      * Returns whether the files show that a node has run in this data directory. Needed for directories from earlier
      * versions, which do not record their first use.
      */
-    public boolean showsUse() throws IOException {
-        return Files.exists(DataLayout.live(storage))
-                || content.hasLog()
-                || !content.snapshots().isEmpty();
+    public boolean hasBeenUsed() throws IOException {
+        return Files.exists(DataLayout.liveStoreDirectory(storage))
+                || raftStorage.hasLog()
+                || !raftStorage.snapshots().isEmpty();
     }
 
     /**
      * Describes what is missing from a previously used directory, as a phrase that follows "lacks", or returns empty if
      * nothing is missing.
      *
-     * @param isMarked true if the version that used the directory records when the log may be empty
+     * @param tracksEmptyLog true if the version that used the directory records when the log may be empty
      */
-    public Optional<String> missing(boolean isMarked) throws IOException {
-        String name = "'" + storage.relativize(group);
-        String log = name + "/current/log_*'";
-        if (!Files.isDirectory(group)) {
-            return Optional.of(name + "', the directory of its cluster");
+    public Optional<String> describeMissingFiles(boolean tracksEmptyLog) throws IOException {
+        String pathPrefix = "'" + storage.relativize(groupDirectory);
+        String logPattern = pathPrefix + "/current/log_*'";
+        if (!Files.isDirectory(groupDirectory)) {
+            return Optional.of(pathPrefix + "', the directory of its cluster");
         }
-        if (content.term().isEmpty() && !VoteFileRepair.isIn(group)) {
-            return Optional.of(name + "/current/raft-meta' with the term and the vote");
+        if (raftStorage.readTerm().isEmpty() && !VoteFileRepair.isNeeded(groupDirectory)) {
+            return Optional.of(pathPrefix + "/current/raft-meta' with the term and the vote");
         }
-        if (content.hasLog()) {
+        if (raftStorage.hasLog()) {
             return Optional.empty(); // a gap after the snapshot is detected once Ratis has read the log
         }
-        List<SnapshotDirectory> snapshots = content.snapshots();
-        if (snapshots.isEmpty() && hasConfiguration() && !isReceivingItsFirstSnapshot()) {
-            return Optional.of(log + " and the snapshots");
+        List<SnapshotDirectory> snapshots = raftStorage.snapshots();
+        if (snapshots.isEmpty() && hasConfiguration() && !isReceivingFirstSnapshot()) {
+            return Optional.of(logPattern + " and the snapshots");
         }
-        boolean mayBeEmpty = applied.allowsEmptyLog()
-                || (!snapshots.isEmpty() && snapshots.get(0).isReceived());
-        return isMarked && !mayBeEmpty ? Optional.of(log + " with the log") : Optional.empty();
+        boolean mayBeEmpty = appliedIndexFile.isEmptyLogAllowed()
+                || (!snapshots.isEmpty() && snapshots.get(0).isFromLeader());
+        return tracksEmptyLog && !mayBeEmpty ? Optional.of(logPattern + " with the log") : Optional.empty();
     }
 
     private boolean hasConfiguration() throws IOException {
-        return content.appliedConfiguration()
+        return raftStorage.appliedConfiguration()
                 .filter(members -> members.index() >= 0)
                 .isPresent();
     }
@@ -87,16 +87,16 @@ public final class RaftDirectory {
      * first chunk, long before the transfer completes. The snapshot root directory is missing only while Ratis replaces
      * it with the received directory; the data is then in a sibling directory.
      */
-    private boolean isReceivingItsFirstSnapshot() {
-        return applied.allowsEmptyLog() && Files.isDirectory(DataLayout.snapshots(group));
+    private boolean isReceivingFirstSnapshot() {
+        return appliedIndexFile.isEmptyLogAllowed() && Files.isDirectory(DataLayout.snapshotsDirectory(groupDirectory));
     }
 
     /** Prepares the directory for this version's first startup. On return, the term and vote are on disk. */
-    public void prepare() throws IOException {
-        if (content.term().isEmpty() && !(VoteFileRepair.isIn(group) && showsUse())) {
-            RaftStorageInitializer.writeEmpty(storage, UUID.fromString(clusterId));
-        } else if (!content.hasLog()) {
-            applied.allowEmptyLog();
+    public void prepareForFirstStartup() throws IOException {
+        if (raftStorage.readTerm().isEmpty() && !(VoteFileRepair.isNeeded(groupDirectory) && hasBeenUsed())) {
+            RaftStorageInitializer.initializeEmpty(storage, UUID.fromString(clusterId));
+        } else if (!raftStorage.hasLog()) {
+            appliedIndexFile.allowEmptyLog();
         }
     }
 }

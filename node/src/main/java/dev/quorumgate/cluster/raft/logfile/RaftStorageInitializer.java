@@ -27,12 +27,12 @@ import org.apache.ratis.util.SizeInBytes;
  */
 public final class RaftStorageInitializer {
     /** The file that Ratis locks while it runs. */
-    private static final String LOCK = "in_use.lock";
+    private static final String LOCK_FILE = "in_use.lock";
 
     private RaftStorageInitializer() {}
 
     /** Writes the files of a snapshot to a directory that does not exist yet. */
-    public interface Snapshot {
+    public interface SnapshotSource {
         void writeTo(Path target) throws IOException;
     }
 
@@ -42,55 +42,55 @@ public final class RaftStorageInitializer {
      * @param members the initial voters
      * @param term the term of the snapshot's last entry, which is at {@code index}
      */
-    public static void write(
-            Path storage, UUID clusterId, InitialMembers members, long term, long index, Snapshot snapshot)
+    public static void initializeFromSnapshot(
+            Path storage, UUID clusterId, InitialMembers members, long term, long index, SnapshotSource snapshot)
             throws IOException {
-        Path group = DataLayout.group(storage, clusterId.toString());
-        Files.createDirectories(group);
-        format(group, term);
-        new AppliedIndexFile(group).allowEmptyLog();
-        writeConfiguration(DataLayout.current(group).resolve(StoredConfiguration.NAME), members, term, index);
+        Path groupDirectory = DataLayout.raftGroupDirectory(storage, clusterId.toString());
+        Files.createDirectories(groupDirectory);
+        formatStorage(groupDirectory, term);
+        new AppliedIndexFile(groupDirectory).allowEmptyLog();
+        writeConfiguration(DataLayout.logDirectory(groupDirectory).resolve(StoredConfiguration.FILE_NAME), members, term, index);
         Path target =
-                SnapshotDirectory.of(DataLayout.snapshots(group), term, index).path();
+                SnapshotDirectory.of(DataLayout.snapshotsDirectory(groupDirectory), term, index).path();
         snapshot.writeTo(target);
-        sync(storage, group);
+        syncDirectories(storage, groupDirectory);
     }
 
     /** Durably initializes empty Raft storage, with term 0 and no vote. */
-    static void writeEmpty(Path storage, UUID clusterId) throws IOException {
-        Path group = DataLayout.group(storage, clusterId.toString());
-        Files.createDirectories(group);
-        format(group, 0);
-        new AppliedIndexFile(group).allowEmptyLog();
-        sync(storage, group);
+    static void initializeEmpty(Path storage, UUID clusterId) throws IOException {
+        Path groupDirectory = DataLayout.raftGroupDirectory(storage, clusterId.toString());
+        Files.createDirectories(groupDirectory);
+        formatStorage(groupDirectory, 0);
+        new AppliedIndexFile(groupDirectory).allowEmptyLog();
+        syncDirectories(storage, groupDirectory);
     }
 
     /**
      * Syncs the Raft group directory recursively, and its parents non-recursively, because each parent may be a volume
      * root that contains unrelated files.
      */
-    private static void sync(Path storage, Path group) throws IOException {
-        DurableFile.syncAll(group);
-        DurableFile.sync(DataLayout.raft(storage));
+    private static void syncDirectories(Path storage, Path groupDirectory) throws IOException {
+        DurableFile.syncRecursively(groupDirectory);
+        DurableFile.sync(DataLayout.raftDirectory(storage));
         DurableFile.sync(storage);
     }
 
-    private static void format(Path group, long term) throws IOException {
+    private static void formatStorage(Path groupDirectory, long term) throws IOException {
         try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(group.toFile())
+                .setDirectory(groupDirectory.toFile())
                 .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build()) {
             storage.initialize();
             storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("")));
         }
-        Files.deleteIfExists(group.resolve(LOCK));
+        Files.deleteIfExists(groupDirectory.resolve(LOCK_FILE));
     }
 
     static void writeConfiguration(Path file, InitialMembers members, long term, long index) throws IOException {
         RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
-        for (Member member : members.all()) {
-            voters.addPeers(RatisPeers.ratis(member).getRaftPeerProto());
+        for (Member member : members.members()) {
+            voters.addPeers(RatisPeers.toRaftPeer(member).getRaftPeerProto());
         }
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(term)

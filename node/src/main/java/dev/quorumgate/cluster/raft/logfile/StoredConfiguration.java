@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * to the initial members. A node that bootstrapped alone would then lead a second cluster.
  */
 public final class StoredConfiguration {
-    public static final String NAME = "raft-meta.conf";
+    public static final String FILE_NAME = "raft-meta.conf";
 
     private static final Logger logger = LoggerFactory.getLogger(StoredConfiguration.class);
 
@@ -33,14 +33,14 @@ public final class StoredConfiguration {
 
     /** Returns the membership stored in a data directory, or empty if no intact configuration file exists. */
     public static Optional<ClusterConfiguration> read(Path storage, String clusterId) throws IOException {
-        return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.group(storage, clusterId));
+        return clusterId.isEmpty() ? Optional.empty() : read(DataLayout.raftGroupDirectory(storage, clusterId));
     }
 
     /** Returns the membership stored in a Raft group directory, or empty if no intact configuration file exists. */
-    static Optional<ClusterConfiguration> read(Path group) throws IOException {
-        Path current = DataLayout.current(group);
-        return newest(entryIn(current.resolve(NAME)), entryIn(current.resolve(ConfigurationCopy.NAME)))
-                .map(OfflineRaftStorage::configuration);
+    static Optional<ClusterConfiguration> read(Path groupDirectory) throws IOException {
+        Path logDirectory = DataLayout.logDirectory(groupDirectory);
+        return newerEntry(readEntry(logDirectory.resolve(FILE_NAME)), readEntry(logDirectory.resolve(ConfigurationCopy.FILE_NAME)))
+                .map(OfflineRaftStorage::toConfiguration);
     }
 
     /**
@@ -49,24 +49,24 @@ public final class StoredConfiguration {
      * @throws IOException if the membership is lost; the message gives the remedy
      */
     public static void restore(Path storage, String clusterId, Member self) throws IOException {
-        Path current = DataLayout.current(DataLayout.group(storage, clusterId));
-        Path file = current.resolve(NAME);
-        Path copyFile = current.resolve(ConfigurationCopy.NAME);
-        OfflineRaftStorage raft = OfflineRaftStorage.in(storage, clusterId);
-        Optional<LogEntryProto> own = entryIn(file);
-        Optional<LogEntryProto> copy = entryIn(copyFile);
-        Optional<LogEntryProto> newest = newest(own, copy);
-        if (own.isEmpty() || copy.isEmpty()) { // earlier versions neither create nor update the copy
-            newest = newest(newest, raft.lastAppliedConfigurationInLog());
+        Path logDirectory = DataLayout.logDirectory(DataLayout.raftGroupDirectory(storage, clusterId));
+        Path file = logDirectory.resolve(FILE_NAME);
+        Path copyFile = logDirectory.resolve(ConfigurationCopy.FILE_NAME);
+        OfflineRaftStorage raft = OfflineRaftStorage.of(storage, clusterId);
+        Optional<LogEntryProto> original = readEntry(file);
+        Optional<LogEntryProto> copy = readEntry(copyFile);
+        Optional<LogEntryProto> newest = newerEntry(original, copy);
+        if (original.isEmpty() || copy.isEmpty()) { // earlier versions neither create nor update the copy
+            newest = newerEntry(newest, raft.lastAppliedConfigurationInLog());
         }
         if (newest.isEmpty()) {
             if (!raft.snapshots().isEmpty()) {
-                throw lost(storage, file, self);
+                throw membershipLostException(storage, file, self);
             }
             Files.deleteIfExists(file); // without a snapshot, the log is complete
             return;
         }
-        if (!newest.equals(own)) {
+        if (!newest.equals(original)) {
             DurableFile.replace(file, newest.get().toByteArray());
             logger.warn(
                     "file '{}' was empty, damaged or outdated, possibly because the disk was full; rewrote it with the members of log entry {}",
@@ -79,32 +79,32 @@ public final class StoredConfiguration {
     }
 
     /** Deletes {@code raft-meta.conf} and its copy. */
-    public static void delete(Path group) throws IOException {
-        Files.deleteIfExists(DataLayout.current(group).resolve(ConfigurationCopy.NAME));
-        Files.deleteIfExists(DataLayout.current(group).resolve(NAME));
+    public static void delete(Path groupDirectory) throws IOException {
+        Files.deleteIfExists(DataLayout.logDirectory(groupDirectory).resolve(ConfigurationCopy.FILE_NAME));
+        Files.deleteIfExists(DataLayout.logDirectory(groupDirectory).resolve(FILE_NAME));
     }
 
-    private static Optional<LogEntryProto> newest(Optional<LogEntryProto> one, Optional<LogEntryProto> other) {
-        return Stream.concat(one.stream(), other.stream()).max(BY_INDEX);
+    private static Optional<LogEntryProto> newerEntry(Optional<LogEntryProto> first, Optional<LogEntryProto> second) {
+        return Stream.concat(first.stream(), second.stream()).max(BY_INDEX);
     }
 
     /** Returns the configuration entry in a file, or empty if the file is missing, empty or corrupt. */
-    private static Optional<LogEntryProto> entryIn(Path file) throws IOException {
+    private static Optional<LogEntryProto> readEntry(Path file) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return OfflineRaftStorage.configuration(entry).all().isEmpty() ? Optional.empty() : Optional.of(entry);
+            return OfflineRaftStorage.toConfiguration(entry).allMembers().isEmpty() ? Optional.empty() : Optional.of(entry);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    private static IOException lost(Path storage, Path file, Member self) {
+    private static IOException membershipLostException(Path storage, Path file, Member self) {
         return new IOException("file '" + file
                 + "' with the members of the cluster is missing, empty or damaged, and the log does not have them any more. If the other members have a leader, copy that file from the leader, or replace this member: "
-                + RejoinInstructions.steps(self.name())
+                + RejoinInstructions.format(self.name())
                 + ". If there are no other members, or none of them starts, start a new cluster with the data: quorumgate recover apply "
                 + storage + " --members=" + self);
     }

@@ -13,51 +13,51 @@ import java.util.function.Consumer;
 
 /** Reports the progress of a membership change until it is complete. */
 final class CatchUpReporter {
-    private static final long PAUSE_MILLIS = 250;
+    private static final long INTERVAL_MILLIS = 250;
 
     /** The number of consecutive reports without progress after which an empty log entry is appended. */
-    private static final int REPORTS_WITHOUT_PROGRESS = 4;
+    private static final int STALLED_REPORTS_MAX = 4;
 
     private final RatisDivision division;
-    private final BarrierAppender markers;
-    private final SingleThreadExecutor thread;
-    private final ClusterConfiguration from;
-    private final Optional<Member> added;
+    private final BarrierAppender barriers;
+    private final SingleThreadExecutor executor;
+    private final ClusterConfiguration oldConfiguration;
+    private final Optional<Member> newMember;
     private final Consumer<ChangeProgress> listener;
-    private final CompletableFuture<Long> changed;
-    private long heldBefore = -1;
-    private int reportsWithoutProgress;
+    private final CompletableFuture<Long> changeResult;
+    private long previousMatchIndex = -1;
+    private int stalledReports;
 
     /**
      * Creates a reporter for one membership change.
      *
-     * @param from the configuration before the change
-     * @param added the new member that must catch up first, if any
-     * @param changed completes when the change finishes
+     * @param oldConfiguration the configuration before the change
+     * @param newMember the new member that must catch up first, if any
+     * @param changeResult completes when the change finishes
      */
     CatchUpReporter(
             RatisDivision division,
-            BarrierAppender markers,
-            SingleThreadExecutor thread,
-            ClusterConfiguration from,
-            Optional<Member> added,
+            BarrierAppender barriers,
+            SingleThreadExecutor executor,
+            ClusterConfiguration oldConfiguration,
+            Optional<Member> newMember,
             Consumer<ChangeProgress> listener,
-            CompletableFuture<Long> changed) {
+            CompletableFuture<Long> changeResult) {
         this.division = division;
-        this.markers = markers;
-        this.thread = thread;
-        this.from = from;
-        this.added = added;
+        this.barriers = barriers;
+        this.executor = executor;
+        this.oldConfiguration = oldConfiguration;
+        this.newMember = newMember;
         this.listener = listener;
-        this.changed = changed;
+        this.changeResult = changeResult;
     }
 
     void reportProgress() {
-        if (!changed.isDone()) {
-            ChangeProgress now = now();
-            listener.accept(now);
-            appendIfStalled(now);
-            thread.later(PAUSE_MILLIS, this::reportProgress);
+        if (!changeResult.isDone()) {
+            ChangeProgress progress = currentProgress();
+            listener.accept(progress);
+            appendIfStalled(progress);
+            executor.schedule(INTERVAL_MILLIS, this::reportProgress);
         }
     }
 
@@ -66,29 +66,29 @@ final class CatchUpReporter {
      * from its responses to entries. Without writes, an up-to-date new member would never send a response, and the
      * change would never complete.
      */
-    private void appendIfStalled(ChangeProgress now) {
-        boolean isStalled = now.phase() == ChangeProgress.Phase.CATCHING_UP && now.memberIndex() == heldBefore;
-        reportsWithoutProgress = isStalled ? reportsWithoutProgress + 1 : 0;
-        heldBefore = now.memberIndex();
-        if (added.isPresent() && reportsWithoutProgress >= REPORTS_WITHOUT_PROGRESS) {
-            reportsWithoutProgress = 0;
-            Futures.whenDone(markers.append(), (index, failure) -> {}); // a later report retries
+    private void appendIfStalled(ChangeProgress progress) {
+        boolean isStalled = progress.phase() == ChangeProgress.Phase.CATCHING_UP && progress.memberIndex() == previousMatchIndex;
+        stalledReports = isStalled ? stalledReports + 1 : 0;
+        previousMatchIndex = progress.memberIndex();
+        if (newMember.isPresent() && stalledReports >= STALLED_REPORTS_MAX) {
+            stalledReports = 0;
+            Futures.whenDone(barriers.append(), (index, failure) -> {}); // a later report retries
         }
     }
 
-    private ChangeProgress now() {
-        long last = division.lastIndex();
-        long held = division.followers().stream()
-                .filter(follower -> added.isPresent()
-                        && follower.getPeerId().equals(added.get().id().toString()))
-                .mapToLong(follower -> last - follower.getLagEntries())
+    private ChangeProgress currentProgress() {
+        long lastIndex = division.lastIndex();
+        long matchIndex = division.followers().stream()
+                .filter(follower -> newMember.isPresent()
+                        && follower.getPeerId().equals(newMember.get().id().toString()))
+                .mapToLong(follower -> lastIndex - follower.getLagEntries())
                 .findFirst()
                 .orElse(-1);
         return new ChangeProgress(
-                division.members().index() == from.index()
+                division.members().index() == oldConfiguration.index()
                         ? ChangeProgress.Phase.CATCHING_UP
                         : ChangeProgress.Phase.COMMITTING,
-                last,
-                held);
+                lastIndex,
+                matchIndex);
     }
 }

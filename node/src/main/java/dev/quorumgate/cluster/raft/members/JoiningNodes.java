@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * a second, and expires when its requests stop, so the list is not persisted. Thread-safe.
  */
 public final class JoiningNodes {
-    private static final Duration KEPT_FOR = Duration.ofSeconds(10);
-    private static final int COUNT_MAX = 100;
+    private static final Duration REQUEST_TTL = Duration.ofSeconds(10);
+    private static final int NODES_MAX = 100;
 
     private final String clusterId;
     private final Supplier<ClusterConfiguration> members;
@@ -42,26 +42,26 @@ public final class JoiningNodes {
      *
      * @throws IllegalArgumentException if the request has an invalid node ID
      */
-    public synchronized JoinReply join(JoinRequest request) {
+    public synchronized JoinReply handleJoinRequest(JoinRequest request) {
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return refusal("its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
+            return buildRefusal("its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
                     + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
         }
-        ClusterConfiguration now = members.get();
-        Member node = Member.of(request.getNode());
-        if (now.has(node.id())) {
+        ClusterConfiguration configuration = members.get();
+        Member node = Member.fromProto(request.getNode());
+        if (configuration.hasMember(node.id())) {
             nodes.remove(node.id());
-            return JoinReply.newBuilder().setMemberSince(now.index()).build();
+            return JoinReply.newBuilder().setMemberSince(configuration.index()).build();
         }
         if (request.getLogFormatMax() < LogFormat.NEWEST) {
-            return refusal("it reads log entries up to format " + request.getLogFormatMax()
+            return buildRefusal("it reads log entries up to format " + request.getLogFormatMax()
                     + ", and the log may contain format " + LogFormat.NEWEST + "; upgrade it");
         }
-        removeSilent();
+        removeExpired();
         // A restarted node has the same address and a new ID.
         nodes.values().removeIf(other -> other.node().toString().equals(node.toString()));
-        if (nodes.size() >= COUNT_MAX && !nodes.containsKey(node.id())) {
-            return refusal(COUNT_MAX + " other nodes are waiting to be added; stop some of them");
+        if (nodes.size() >= NODES_MAX && !nodes.containsKey(node.id())) {
+            return buildRefusal(NODES_MAX + " other nodes are waiting to be added; stop some of them");
         }
         Optional<NodeId> previousId =
                 Optional.of(request.getFormerly()).filter(id -> !id.isEmpty()).map(NodeId::of);
@@ -69,12 +69,12 @@ public final class JoiningNodes {
         return JoinReply.newBuilder()
                 .setWaiting(JoinReply.Waiting.newBuilder()
                         .setClusterId(clusterId)
-                        .addAllMembers(now.all().stream().map(Member::toMessage).toList())
-                        .setNextStep(commandToAdd(node, previousId, now)))
+                        .addAllMembers(configuration.allMembers().stream().map(Member::toProto).toList())
+                        .setNextStep(buildAddCommand(node, previousId, configuration)))
                 .build();
     }
 
-    private static JoinReply refusal(String reason) {
+    private static JoinReply buildRefusal(String reason) {
         return JoinReply.newBuilder().setRefused(reason).build();
     }
 
@@ -82,11 +82,11 @@ public final class JoiningNodes {
      * Returns the CLI command that adds a joining node. If the replacement of a moved node was interrupted, its old ID
      * may already have been removed.
      */
-    private static String commandToAdd(Member node, Optional<NodeId> previousId, ClusterConfiguration now) {
+    private static String buildAddCommand(Member node, Optional<NodeId> previousId, ClusterConfiguration configuration) {
         String command =
-                "quorumgate " + JoiningNode.commandFor(node, previousId.isPresent() ? List.of(node) : now.all());
+                "quorumgate " + JoiningNode.buildAddOrReplaceCommand(node, previousId.isPresent() ? List.of(node) : configuration.allMembers());
         boolean isNameTaken = previousId.isEmpty()
-                && now.all().stream()
+                && configuration.allMembers().stream()
                         .anyMatch(member -> member.name().equals(node.name())
                                 && !member.host().equals(node.host()));
         return isNameTaken
@@ -95,17 +95,17 @@ public final class JoiningNodes {
                 : command;
     }
 
-    public synchronized List<JoiningNode> all() {
-        removeSilent();
-        ClusterConfiguration now = members.get();
+    public synchronized List<JoiningNode> list() {
+        removeExpired();
+        ClusterConfiguration configuration = members.get();
         return nodes.values().stream()
-                .filter(each -> !now.has(each.node().id()))
+                .filter(each -> !configuration.hasMember(each.node().id()))
                 .toList();
     }
 
     @GuardedBy("this")
-    private void removeSilent() {
+    private void removeExpired() {
         long now = nanoTime.getAsLong();
-        nodes.values().removeIf(each -> now - each.heardNanos() > KEPT_FOR.toNanos());
+        nodes.values().removeIf(each -> now - each.lastRequestNanos() > REQUEST_TTL.toNanos());
     }
 }

@@ -36,25 +36,25 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipTransfer implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-    private static final Duration AT_STOP = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration NEW_TERM_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The time limit for a transfer. Ratis rejects all writes until the target becomes the leader or the transfer times
      * out.
      */
-    private static final Duration WITHOUT_WRITES_MAX = Duration.ofSeconds(3);
+    private static final Duration WRITE_PAUSE_MAX = Duration.ofSeconds(3);
 
-    private static final long CHECK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     private final RaftServer server;
     private final RatisDivision division;
-    private final VotingPeriod voting;
+    private final VotingPeriod votingPeriod;
     private final ClientId clientId = ClientId.randomId();
-    private final SingleThreadExecutor thread = new SingleThreadExecutor("leadership-transfer");
+    private final SingleThreadExecutor executor = new SingleThreadExecutor("leadership-transfer");
 
-    public LeadershipTransfer(RaftServer server, RatisDivision division, VotingPeriod voting) {
-        this.voting = voting;
+    public LeadershipTransfer(RaftServer server, RatisDivision division, VotingPeriod votingPeriod) {
+        this.votingPeriod = votingPeriod;
         this.server = server;
         this.division = division;
     }
@@ -62,13 +62,13 @@ public final class LeadershipTransfer implements AutoCloseable {
     /**
      * Starts a new Raft term, under another leader if possible. Failures are logged.
      *
-     * @param isChanging true if a membership change is in progress, during which Ratis rejects a transfer to a specific
+     * @param isMembershipChanging true if a membership change is in progress, during which Ratis rejects a transfer to a specific
      *     member
      */
-    public void beginNewTerm(boolean isChanging) {
-        boolean mustStepDown = isChanging || division.voters().size() == 1;
+    public void startNewTerm(boolean isMembershipChanging) {
+        boolean mustStepDown = isMembershipChanging || division.voters().size() == 1;
         Futures.whenDone(
-                mustStepDown ? stepDown(NEW_TERM_TIMEOUT) : transferToNext(NEW_TERM_TIMEOUT), (leader, failure) -> {
+                mustStepDown ? stepDown(NEW_TERM_TIMEOUT) : transferToBestCandidate(NEW_TERM_TIMEOUT), (leader, failure) -> {
                     if (failure != null) {
                         logger.warn("cannot transfer leadership: {}", failure.getMessage());
                     }
@@ -76,10 +76,10 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     /** Transfers leadership to the most up-to-date voter. The future completes as for {@link #transfer}. */
-    private CompletableFuture<Member> transferToNext(Duration timeout) {
-        return candidates().stream()
+    private CompletableFuture<Member> transferToBestCandidate(Duration timeout) {
+        return rankCandidates().stream()
                 .findFirst()
-                .map(next -> transfer(next, timeout))
+                .map(candidate -> transfer(candidate, timeout))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new NodeException("there is no other voter that could become the leader")));
     }
@@ -95,17 +95,17 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Hands over leadership before shutdown if this node is the leader, trying each voter until a transfer succeeds.
      * Blocks the calling thread.
      */
-    public void transferAtStop() {
-        for (NodeId next : candidates()) {
+    public void transferBeforeShutdown() {
+        for (NodeId candidate : rankCandidates()) {
             if (!division.isReadyLeader()) {
                 return;
             }
             try {
-                Member leader = transfer(next, AT_STOP)
-                        .get(AT_STOP.toMillis() * 2 + voting.length().toMillis(), TimeUnit.MILLISECONDS);
+                Member leader = transfer(candidate, SHUTDOWN_TIMEOUT)
+                        .get(SHUTDOWN_TIMEOUT.toMillis() * 2 + votingPeriod.duration().toMillis(), TimeUnit.MILLISECONDS);
                 logger.info("transferred leadership to {}", leader.name());
             } catch (ExecutionException | TimeoutException e) {
-                logger.info("cannot transfer leadership to {}: {}", next.name(), e.getMessage());
+                logger.info("cannot transfer leadership to {}: {}", candidate.name(), e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -115,11 +115,11 @@ public final class LeadershipTransfer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.close();
+        executor.close();
     }
 
     /** Returns the other voters, ordered by replication lag and then by the time since their last response. */
-    private List<NodeId> candidates() {
+    private List<NodeId> rankCandidates() {
         List<NodeId> voters = division.voters().stream().map(Member::id).toList();
         return division.followers().stream()
                 .sorted(Comparator.comparing(Follower::getLagEntries).thenComparing(Follower::getSilenceMillis))
@@ -131,49 +131,49 @@ public final class LeadershipTransfer implements AutoCloseable {
     /**
      * Transfers leadership to a voter.
      *
-     * @param to the target voter, or null to step down
+     * @param target the target voter, or null to step down
      * @return the new leader; completes exceptionally with {@link NotLeaderException}, {@link NoQuorumException} or
      *     {@link NodeException}
      */
-    public CompletableFuture<Member> transfer(@Nullable NodeId to, Duration timeout) {
+    public CompletableFuture<Member> transfer(@Nullable NodeId target, Duration timeout) {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
-        if (division.self().equals(to)) {
+        if (division.self().equals(target)) {
             return CompletableFuture.completedFuture(division.leader().orElseThrow());
         }
         // A write during a slow election would leave the new leader's log behind, and cause a second election.
-        Duration forVotes = voting.length();
-        long deadline = System.nanoTime() + timeout.plus(forVotes).toNanos();
+        Duration votingTime = votingPeriod.duration();
+        long deadline = System.nanoTime() + timeout.plus(votingTime).toNanos();
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId,
                 division.id(),
                 division.groupId(),
                 CallId.getAndIncrement(),
-                to == null ? null : RatisPeers.ratis(to),
-                Math.min(timeout.toMillis(), WITHOUT_WRITES_MAX.toMillis()) + forVotes.toMillis());
-        CompletableFuture<Member> done = new CompletableFuture<>();
+                target == null ? null : RatisPeers.toPeerId(target),
+                Math.min(timeout.toMillis(), WRITE_PAUSE_MAX.toMillis()) + votingTime.toMillis());
+        CompletableFuture<Member> result = new CompletableFuture<>();
         Futures.whenDone(submit(request), (reply, failure) -> {
             Throwable cause = reply == null ? failure : reply.getException();
             // Ratis sometimes reports a timeout long after the target has become the leader.
-            if (cause == null || (to != null && isLeader(to))) {
-                awaitLeader(to, deadline, done);
+            if (cause == null || (target != null && isLeader(target))) {
+                awaitLeader(target, deadline, result);
             } else {
-                if (to != null && StuckTransferDetector.follows(cause)) {
-                    endFailedTransfer(to);
+                if (target != null && StuckTransferDetector.isStuckAfter(cause)) {
+                    abortStuckTransfer(target);
                 }
-                done.completeExceptionally(exception(Futures.cause(cause)));
+                result.completeExceptionally(toNodeException(Futures.unwrap(cause)));
             }
         });
-        return done;
+        return result;
     }
 
     /** Steps down, because only an election ends a stuck transfer (see {@link StuckTransferDetector}). */
-    private void endFailedTransfer(NodeId to) {
+    private void abortStuckTransfer(NodeId target) {
         logger.warn(
                 "the transfer of leadership to {} failed; this node steps down, so that a leader is elected again",
-                to.name());
-        Futures.whenDone(stepDown(WITHOUT_WRITES_MAX), (leader, failure) -> {}); // Housekeeping logs the new leader
+                target.name());
+        Futures.whenDone(stepDown(WRITE_PAUSE_MAX), (leader, failure) -> {}); // Housekeeping logs the new leader
     }
 
     private CompletableFuture<RaftClientReply> submit(TransferLeadershipRequest request) {
@@ -188,13 +188,13 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Polls until this node knows the new leader or the deadline passes. After a step-down, the new leader may be this
      * node.
      */
-    private void awaitLeader(@Nullable NodeId wanted, long deadline, CompletableFuture<Member> done) {
+    private void awaitLeader(@Nullable NodeId target, long deadline, CompletableFuture<Member> result) {
         Optional<Member> leader = division.leader();
-        if (leader.isPresent() && (wanted == null || isLeader(wanted))) {
-            done.complete(leader.get());
+        if (leader.isPresent() && (target == null || isLeader(target))) {
+            result.complete(leader.get());
         } else if (deadline - System.nanoTime() <= 0
-                || !thread.later(CHECK_MILLIS, () -> awaitLeader(wanted, deadline, done))) {
-            done.completeExceptionally(new NoQuorumException(
+                || !executor.schedule(POLL_MILLIS, () -> awaitLeader(target, deadline, result))) {
+            result.completeExceptionally(new NoQuorumException(
                     "no leader was elected in time", division.voters().size(), List.of()));
         }
     }
@@ -203,7 +203,7 @@ public final class LeadershipTransfer implements AutoCloseable {
         return division.leader().filter(leader -> leader.id().equals(id)).isPresent();
     }
 
-    private static NodeException exception(Throwable cause) {
+    private static NodeException toNodeException(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         return cause instanceof org.apache.ratis.protocol.exceptions.NotLeaderException
                         || cause instanceof LeaderNotReadyException

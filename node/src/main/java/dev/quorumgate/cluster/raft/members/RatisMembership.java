@@ -45,111 +45,111 @@ import org.slf4j.LoggerFactory;
 public final class RatisMembership implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RatisMembership.class);
 
-    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(2);
-    private static final int NOTICES = 3;
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
+    private static final int NOTIFY_ATTEMPTS = 3;
 
     private final RaftServer server;
     private final RatisDivision division;
     private final PeerLink link;
-    private final BarrierAppender markers;
+    private final BarrierAppender barriers;
     private final ClientId clientId = ClientId.randomId();
-    private final SingleThreadExecutor thread = new SingleThreadExecutor("membership");
+    private final SingleThreadExecutor executor = new SingleThreadExecutor("membership");
 
-    private final AtomicReference<@Nullable Change> underWay = new AtomicReference<>();
+    private final AtomicReference<@Nullable Change> currentChange = new AtomicReference<>();
 
     /**
      * A membership change in progress.
      *
-     * @param why the caller's reason for the change
-     * @param added the new member that must catch up first, if any
+     * @param reason the caller's reason for the change
+     * @param newMember the new member that must catch up first, if any
      */
-    private record Change(String why, Optional<Member> added) {}
+    private record Change(String reason, Optional<Member> newMember) {}
 
-    public RatisMembership(RaftServer server, RatisDivision division, PeerLink link, BarrierAppender markers) {
+    public RatisMembership(RaftServer server, RatisDivision division, PeerLink link, BarrierAppender barriers) {
         this.server = server;
         this.division = division;
         this.link = link;
-        this.markers = markers;
+        this.barriers = barriers;
     }
 
-    public boolean isUnderWay() {
-        return underWay.get() != null;
+    public boolean isChangeInProgress() {
+        return currentChange.get() != null;
     }
 
     /** Returns the ID of the member that the current membership change adds, if any. */
-    public Optional<NodeId> beingAdded() {
-        return Optional.ofNullable(underWay.get()).flatMap(Change::added).map(Member::id);
+    public Optional<NodeId> memberBeingAdded() {
+        return Optional.ofNullable(currentChange.get()).flatMap(Change::newMember).map(Member::id);
     }
 
-    /** Changes the cluster membership, as specified by {@link dev.quorumgate.cluster.model.Membership#change}. */
+    /** Changes the cluster membership, as specified by {@link dev.quorumgate.cluster.model.Membership#changeConfiguration}. */
     public CompletableFuture<Long> change(
-            ClusterConfiguration from, ClusterConfiguration to, String why, Consumer<ChangeProgress> progress) {
+            ClusterConfiguration from, ClusterConfiguration to, String reason, Consumer<ChangeProgress> progress) {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
-        if (from.votersThatDiffer(to) > 1) {
+        if (from.countChangedVoters(to) > 1) {
             return CompletableFuture.failedFuture(
                     new NodeException(
                             "more than one voter would change, which could split the cluster; change the voters one at a time"));
         }
-        Optional<Member> added = added(from, to);
-        Change other = underWay.compareAndExchange(null, new Change(why, added));
-        if (other != null) {
+        Optional<Member> newMember = findAddedMember(from, to);
+        Change conflictingChange = currentChange.compareAndExchange(null, new Change(reason, newMember));
+        if (conflictingChange != null) {
             return CompletableFuture.failedFuture(
-                    new ChangeInProgressException("another membership change is in progress: " + other.why));
+                    new ChangeInProgressException("another membership change is in progress: " + conflictingChange.reason));
         }
-        logger.info("changing the members: {}", why);
-        CompletableFuture<Long> changed = submit(from, to);
-        Futures.whenDone(changed, (index, failure) -> {
-            underWay.set(null);
+        logger.info("changing the members: {}", reason);
+        CompletableFuture<Long> result = submitChange(from, to);
+        Futures.whenDone(result, (index, failure) -> {
+            currentChange.set(null);
             if (failure == null) {
-                logger.info("changed the members, by log index {}: {}", index, why);
+                logger.info("changed the members, by log index {}: {}", index, reason);
                 notifyRemoved(from, to, index);
             } else {
-                logger.warn("cannot change the members ({}): {}", why, failure.getMessage());
+                logger.warn("cannot change the members ({}): {}", reason, failure.getMessage());
             }
         });
-        new CatchUpReporter(division, markers, thread, from, added, progress, changed).reportProgress();
-        return changed;
+        new CatchUpReporter(division, barriers, executor, from, newMember, progress, result).reportProgress();
+        return result;
     }
 
     @Override
     public void close() {
-        thread.close();
+        executor.close();
     }
 
-    private CompletableFuture<Long> submit(ClusterConfiguration from, ClusterConfiguration to) {
-        if (!division.isStable() || division.members().index() != from.index()) {
+    private CompletableFuture<Long> submitChange(ClusterConfiguration from, ClusterConfiguration to) {
+        if (!division.isConfigurationStable() || division.members().index() != from.index()) {
             return CompletableFuture.failedFuture(new ChangeInProgressException(
                     "the membership has changed in the meantime; check it and try again"));
         }
-        if (to.all().stream().map(Member::name).distinct().count() < to.all().size()) {
+        if (to.allMembers().stream().map(Member::name).distinct().count() < to.allMembers().size()) {
             // Ratis checks this too late: it would keep the change in progress forever.
             return CompletableFuture.failedFuture(new NodeException("two members would have the same name"));
         }
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(ratis(from.voters()))
-                .setListenersInCurrentConf(ratis(from.nonVoters()))
-                .setServersInNewConf(ratis(to.voters()))
-                .setListenersInNewConf(ratis(to.nonVoters()))
+                .setServersInCurrentConf(toRaftPeers(from.voters()))
+                .setListenersInCurrentConf(toRaftPeers(from.nonVoters()))
+                .setServersInNewConf(toRaftPeers(to.voters()))
+                .setListenersInNewConf(toRaftPeers(to.nonVoters()))
                 .build();
-        CompletableFuture<Long> changed = new CompletableFuture<>();
+        CompletableFuture<Long> result = new CompletableFuture<>();
         Futures.whenDone(
-                send(new SetConfigurationRequest(
+                sendRequest(new SetConfigurationRequest(
                         clientId, division.id(), division.groupId(), CallId.getAndIncrement(), arguments)),
                 (reply, failure) -> {
                     Throwable cause = reply == null ? failure : reply.getException();
                     if (cause == null) {
-                        changed.complete(division.members().index());
+                        result.complete(division.members().index());
                     } else {
-                        changed.completeExceptionally(exception(Futures.cause(cause), added(from, to)));
+                        result.completeExceptionally(toNodeException(Futures.unwrap(cause), findAddedMember(from, to)));
                     }
                 });
-        return changed;
+        return result;
     }
 
-    private CompletableFuture<RaftClientReply> send(SetConfigurationRequest request) {
+    private CompletableFuture<RaftClientReply> sendRequest(SetConfigurationRequest request) {
         try {
             return server.setConfigurationAsync(request);
         } catch (IOException | RuntimeException e) {
@@ -157,13 +157,13 @@ public final class RatisMembership implements AutoCloseable {
         }
     }
 
-    private static NodeException exception(Throwable cause, Optional<Member> added) {
+    private static NodeException toNodeException(Throwable cause, Optional<Member> newMember) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof ReconfigurationInProgressException) {
             return new ChangeInProgressException("another membership change is not complete yet; try again");
         }
-        if (cause instanceof ReconfigurationTimeoutException && added.isPresent()) {
-            Member member = added.get();
+        if (cause instanceof ReconfigurationTimeoutException && newMember.isPresent()) {
+            Member member = newMember.get();
             return new MemberUnreachableException(
                     member.name(),
                     member.raftAddress(),
@@ -179,30 +179,30 @@ public final class RatisMembership implements AutoCloseable {
 
     /** Notifies removed members, because Ratis stops replicating to them before they can learn of their removal. */
     private void notifyRemoved(ClusterConfiguration from, ClusterConfiguration to, long index) {
-        for (Member member : from.all()) {
-            if (to.all().stream().noneMatch(other -> other.id().equals(member.id()))) {
-                notifyRemoved(member, index, NOTICES);
+        for (Member member : from.allMembers()) {
+            if (to.allMembers().stream().noneMatch(other -> other.id().equals(member.id()))) {
+                notifyRemoved(member, index, NOTIFY_ATTEMPTS);
             }
         }
     }
 
-    private void notifyRemoved(Member removed, long index, int times) {
+    private void notifyRemoved(Member removed, long index, int attemptsLeft) {
         Futures.whenDone(
-                link.notifyRemoved(removed, index, division.self().name(), NOTICE_TIMEOUT), (done, failure) -> {
-                    if (failure != null && times > 1) {
-                        thread.later(NOTICE_TIMEOUT.toMillis(), () -> notifyRemoved(removed, index, times - 1));
+                link.notifyRemoved(removed, index, division.self().name(), NOTIFY_TIMEOUT), (done, failure) -> {
+                    if (failure != null && attemptsLeft > 1) {
+                        executor.schedule(NOTIFY_TIMEOUT.toMillis(), () -> notifyRemoved(removed, index, attemptsLeft - 1));
                     }
                 });
     }
 
-    private static Optional<Member> added(ClusterConfiguration from, ClusterConfiguration to) {
-        return to.all().stream()
+    private static Optional<Member> findAddedMember(ClusterConfiguration from, ClusterConfiguration to) {
+        return to.allMembers().stream()
                 .filter(member ->
-                        from.all().stream().noneMatch(known -> known.id().equals(member.id())))
+                        from.allMembers().stream().noneMatch(existing -> existing.id().equals(member.id())))
                 .findFirst();
     }
 
-    private static List<RaftPeer> ratis(List<Member> members) {
-        return members.stream().map(RatisPeers::ratis).toList();
+    private static List<RaftPeer> toRaftPeers(List<Member> members) {
+        return members.stream().map(RatisPeers::toRaftPeer).toList();
     }
 }

@@ -26,29 +26,29 @@ import org.jspecify.annotations.Nullable;
  * responses based on a committed configuration count.
  */
 public final class RemovalDetector implements NodeFaults {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration SILENCE = Duration.ofSeconds(5);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
     /**
      * How many times the other members are polled to confirm a removal notification before the notification is ignored.
      */
-    private static final int QUESTIONS = 30;
+    private static final int POLLS_AFTER_NOTICE = 30;
 
     /** How many times the other members are polled to find out whether Ratis stopped because of a removal. */
-    private static final int LAST_QUESTIONS = 4;
+    private static final int POLLS_AFTER_STOP = 4;
 
-    private static final Duration LAST_PAUSE = Duration.ofMillis(500);
+    private static final Duration POLL_DELAY_AFTER_STOP = Duration.ofMillis(500);
 
     private final String clusterId;
     private final Path storage;
     private final PeerLink link;
     private final NodeFaults faults;
     private final AtomicReference<@Nullable RatisDivision> division = new AtomicReference<>();
-    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean isPolling = new AtomicBoolean();
     private final AtomicBoolean isReported = new AtomicBoolean();
     private volatile boolean hasBeenMember;
-    private volatile String suspect = "";
-    private final AtomicInteger questionsLeft = new AtomicInteger();
-    private long heardNanos = System.nanoTime();
+    private volatile String removedBy = "";
+    private final AtomicInteger pollsLeft = new AtomicInteger();
+    private long leaderContactNanos = System.nanoTime();
 
     /**
      * Creates the detector.
@@ -64,22 +64,22 @@ public final class RemovalDetector implements NodeFaults {
     }
 
     /** Starts monitoring for a removal. Call once Ratis is running. */
-    public void begin(RatisDivision started) {
-        division.set(started);
+    public void start(RatisDivision startedDivision) {
+        division.set(startedDivision);
     }
 
     /**
      * Polls the other members if the leader is unresponsive or a removal notification is unconfirmed. Call about once a
      * second, from a single thread.
      */
-    public void check() {
-        RatisDivision now = division.get();
-        hasBeenMember |= now != null && now.isMember();
-        if (now == null || hearsLeader(now)) {
-            heardNanos = System.nanoTime();
+    public void checkForRemoval() {
+        RatisDivision currentDivision = division.get();
+        hasBeenMember |= currentDivision != null && currentDivision.isMember();
+        if (currentDivision == null || hasLeaderContact(currentDivision)) {
+            leaderContactNanos = System.nanoTime();
         }
-        if (questionsLeft.get() > 0 || System.nanoTime() - heardNanos >= SILENCE.toNanos()) {
-            ask();
+        if (pollsLeft.get() > 0 || System.nanoTime() - leaderContactNanos >= LEADER_TIMEOUT.toNanos()) {
+            pollMembers();
         }
     }
 
@@ -87,24 +87,24 @@ public final class RemovalDetector implements NodeFaults {
      * Returns whether this node has heard from the leader recently. Knowing a leader is not enough, because a non-voter
      * keeps its last leader even if that leader is unresponsive.
      */
-    private static boolean hearsLeader(RatisDivision division) {
-        return division.leaderSilence()
-                .filter(silence -> silence.compareTo(SILENCE) < 0)
+    private static boolean hasLeaderContact(RatisDivision division) {
+        return division.timeSinceLeaderContact()
+                .filter(elapsed -> elapsed.compareTo(LEADER_TIMEOUT) < 0)
                 .isPresent();
     }
 
     /** Handles a notification that this node was removed, by asking the other members for confirmation. */
-    public void check(String by) {
-        suspect = by;
-        questionsLeft.set(QUESTIONS);
-        ask();
+    public void onRemovalNotice(String leaderName) {
+        removedBy = leaderName;
+        pollsLeft.set(POLLS_AFTER_NOTICE);
+        pollMembers();
     }
 
-    private void ask() {
-        if (asking.compareAndSet(false, true)) {
-            questionsLeft.updateAndGet(left -> Math.max(0, left - 1));
-            Futures.whenDone(removedAt(), (index, failure) -> {
-                asking.set(false);
+    private void pollMembers() {
+        if (isPolling.compareAndSet(false, true)) {
+            pollsLeft.updateAndGet(left -> Math.max(0, left - 1));
+            Futures.whenDone(findRemovalIndex(), (index, failure) -> {
+                isPolling.set(false);
                 if (index != null && index.isPresent()) {
                     reportRemoval(index.get());
                 }
@@ -122,19 +122,19 @@ public final class RemovalDetector implements NodeFaults {
         if (fault != Fault.RAFT_STOPPED && fault != Fault.REMOVED) {
             faults.report(fault, detail);
         } else {
-            explain(detail, LAST_QUESTIONS);
+            reportStopCause(detail, POLLS_AFTER_STOP);
         }
     }
 
-    private void explain(String detail, int questions) {
-        Futures.whenDone(removedAt(), (index, failure) -> {
+    private void reportStopCause(String detail, int attemptsLeft) {
+        Futures.whenDone(findRemovalIndex(), (index, failure) -> {
             if (index != null && index.isPresent()) {
                 reportRemoval(index.get());
-            } else if (questions > 1) {
+            } else if (attemptsLeft > 1) {
                 Futures.whenDone(
                         new CompletableFuture<Boolean>()
-                                .completeOnTimeout(true, LAST_PAUSE.toMillis(), TimeUnit.MILLISECONDS),
-                        (done, never) -> explain(detail, questions - 1));
+                                .completeOnTimeout(true, POLL_DELAY_AFTER_STOP.toMillis(), TimeUnit.MILLISECONDS),
+                        (done, unused) -> reportStopCause(detail, attemptsLeft - 1));
             } else if (!isReported.get()) {
                 faults.report(Fault.RAFT_STOPPED, detail);
             }
@@ -145,12 +145,12 @@ public final class RemovalDetector implements NodeFaults {
         if (!isReported.compareAndSet(false, true)) {
             return;
         }
-        RatisDivision now = division.get();
-        String self = now == null ? "" : ", " + now.self().name() + ",";
+        RatisDivision currentDivision = division.get();
+        String nameClause = currentDivision == null ? "" : ", " + currentDivision.self().name() + ",";
         faults.report(
                 Fault.REMOVED,
-                "this node" + self + " was removed from cluster " + clusterId + " at log index " + index
-                        + (suspect.isEmpty() ? "" : " by " + suspect) + "; its data in '" + storage
+                "this node" + nameClause + " was removed from cluster " + clusterId + " at log index " + index
+                        + (removedBy.isEmpty() ? "" : " by " + removedBy) + "; its data in '" + storage
                         + "' is kept. To rejoin, give it an empty --storage.path and start it with --cluster.join=HOST:ADMINPORT of a member");
     }
 
@@ -158,25 +158,25 @@ public final class RemovalDetector implements NodeFaults {
      * Looks up the log index of a later committed configuration that excludes this node. The result is empty if no
      * removal is confirmed.
      */
-    private CompletableFuture<Optional<Long>> removedAt() {
-        RatisDivision now = division.get();
-        if (now == null) {
+    private CompletableFuture<Optional<Long>> findRemovalIndex() {
+        RatisDivision currentDivision = division.get();
+        if (currentDivision == null) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        ClusterConfiguration known = now.members();
-        boolean isIncluded = known.has(now.self());
+        ClusterConfiguration configuration = currentDivision.members();
+        boolean isIncluded = configuration.hasMember(currentDivision.self());
         if (!hasBeenMember) {
             return CompletableFuture.completedFuture(Optional.empty()); // the other members do not know this node yet
         }
-        if (!isIncluded && known.index() <= now.commitIndex()) {
-            return CompletableFuture.completedFuture(Optional.of(known.index()));
+        if (!isIncluded && configuration.index() <= currentDivision.commitIndex()) {
+            return CompletableFuture.completedFuture(Optional.of(configuration.index()));
         }
         List<CompletableFuture<Optional<Long>>> responses = Stream.concat(
-                        now.previousVoters().stream(), known.all().stream())
-                .filter(peer -> !peer.id().equals(now.self()))
+                        currentDivision.previousVoters().stream(), configuration.allMembers().stream())
+                .filter(peer -> !peer.id().equals(currentDivision.self()))
                 .distinct()
-                .map(peer -> link.isMember(peer, now.self(), ASK_TIMEOUT)
-                        .thenApply(reply -> removal(reply, known.index()))
+                .map(peer -> link.isMember(peer, currentDivision.self(), POLL_TIMEOUT)
+                        .thenApply(reply -> toRemovalIndex(reply, configuration.index()))
                         .exceptionally(failure -> Optional.empty()))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(new CompletableFuture<?>[0]))
@@ -186,8 +186,8 @@ public final class RemovalDetector implements NodeFaults {
                         .findFirst());
     }
 
-    private static Optional<Long> removal(IsMemberReply reply, long knownIndex) {
-        return !reply.getMember() && reply.getConfigurationIndex() >= knownIndex
+    private static Optional<Long> toRemovalIndex(IsMemberReply reply, long localIndex) {
+        return !reply.getMember() && reply.getConfigurationIndex() >= localIndex
                 ? Optional.of(reply.getConfigurationIndex())
                 : Optional.empty();
     }

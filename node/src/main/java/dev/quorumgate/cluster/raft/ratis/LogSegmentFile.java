@@ -13,46 +13,46 @@ import java.util.stream.Stream;
 /**
  * A Ratis log segment file, with the index range parsed from its name.
  *
- * @param first the index of the first entry
- * @param last the index of the last entry, or {@link Long#MAX_VALUE} if the segment is open (still being written)
+ * @param firstIndex the index of the first entry
+ * @param lastIndex the index of the last entry, or {@link Long#MAX_VALUE} if the segment is open (still being written)
  */
-public record LogSegmentFile(Path path, long first, long last) implements Comparable<LogSegmentFile> {
-    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+public record LogSegmentFile(Path path, long firstIndex, long lastIndex) implements Comparable<LogSegmentFile> {
+    private static final Pattern CLOSED_NAME = Pattern.compile("log_(\\d+)-(\\d+)");
 
     /** Matches the file name of an open segment. Like Ratis, it accepts any file extension. */
-    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)(\\..*)?");
+    private static final Pattern OPEN_NAME = Pattern.compile("log_inprogress_(\\d+)(\\..*)?");
 
     private static final Comparator<LogSegmentFile> ORDER =
-            Comparator.comparingLong(LogSegmentFile::first).thenComparingLong(LogSegmentFile::last);
+            Comparator.comparingLong(LogSegmentFile::firstIndex).thenComparingLong(LogSegmentFile::lastIndex);
 
     /** Parses a segment file name, or returns empty if the file is not a log segment. */
     static Optional<LogSegmentFile> of(Path path) {
         String name = path.getFileName().toString();
-        Matcher closed = CLOSED.matcher(name);
+        Matcher closed = CLOSED_NAME.matcher(name);
         if (closed.matches()) {
             return Optional.of(
                     new LogSegmentFile(path, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2))));
         }
-        Matcher open = OPEN.matcher(name);
+        Matcher open = OPEN_NAME.matcher(name);
         return open.matches()
                 ? Optional.of(new LogSegmentFile(path, Long.parseLong(open.group(1)), Long.MAX_VALUE))
                 : Optional.empty();
     }
 
     /** Returns the log segments in a directory, oldest first. */
-    public static List<LogSegmentFile> in(Path directory) throws IOException {
+    public static List<LogSegmentFile> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.flatMap(file -> of(file).stream()).sorted().toList();
         }
     }
 
     /** Returns the path that this segment would have if it were closed at the given log index. */
-    public Path endingWith(long end) {
-        return path.resolveSibling("log_" + first + "-" + end);
+    public Path pathWithLastIndex(long endIndex) {
+        return path.resolveSibling("log_" + firstIndex + "-" + endIndex);
     }
 
     public boolean isOpen() {
-        return last == Long.MAX_VALUE;
+        return lastIndex == Long.MAX_VALUE;
     }
 
     @Override

@@ -65,23 +65,23 @@ public final class RatisDivision implements Leadership, LeaderLog {
      */
     public boolean isRunning() {
         return server.getLifeCycleState() == LifeCycle.State.RUNNING
-                && info().getLifeCycleState() == LifeCycle.State.RUNNING
+                && divisionInfo().getLifeCycleState() == LifeCycle.State.RUNNING
                 && division.getRaftLog().isOpened();
     }
 
     @Override
     public NodeId self() {
-        return RatisPeers.of(division.getId());
+        return RatisPeers.toNodeId(division.getId());
     }
 
     @Override
     public boolean isReadyLeader() {
-        return isRunning() && info().isLeader() && info().isLeaderReady();
+        return isRunning() && divisionInfo().isLeader() && divisionInfo().isLeaderReady();
     }
 
     @Override
     public long term() {
-        return info().getCurrentTerm();
+        return divisionInfo().getCurrentTerm();
     }
 
     @Override
@@ -105,20 +105,20 @@ public final class RatisDivision implements Leadership, LeaderLog {
 
     /** Returns the leader known to this node, which may be the node itself. */
     public Optional<Member> leader() {
-        RaftPeerId leader = info().getLeaderId();
+        RaftPeerId leader = divisionInfo().getLeaderId();
         RaftPeer peer = leader == null ? null : raftConfiguration().getPeer(leader);
-        return Optional.ofNullable(peer).map(RatisPeers::member);
+        return Optional.ofNullable(peer).map(RatisPeers::toMember);
     }
 
     @Override
     public List<Member> voters() {
-        return RatisPeers.members(raftConfiguration().getCurrentPeers());
+        return RatisPeers.toMembers(raftConfiguration().getCurrentPeers());
     }
 
     @Override
     public List<Member> previousVoters() {
         Collection<RaftPeer> previous = raftConfiguration().getPreviousPeers();
-        return previous == null ? List.of() : RatisPeers.members(previous);
+        return previous == null ? List.of() : RatisPeers.toMembers(previous);
     }
 
     public CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
@@ -144,13 +144,13 @@ public final class RatisDivision implements Leadership, LeaderLog {
             // Bypass the server, which would hand the request to a thread pool and wait.
             return ((RaftClientAsynchronousProtocol) division)
                     .submitClientRequestAsync(request)
-                    .thenCompose(RatisDivision::logIndex);
+                    .thenCompose(RatisDivision::toLogIndexFuture);
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private static CompletableFuture<Long> logIndex(RaftClientReply reply) {
+    private static CompletableFuture<Long> toLogIndexFuture(RaftClientReply reply) {
         return reply.isSuccess()
                 ? CompletableFuture.completedFuture(reply.getLogIndex())
                 : CompletableFuture.failedFuture(reply.getException());
@@ -165,11 +165,11 @@ public final class RatisDivision implements Leadership, LeaderLog {
     }
 
     public long appliedIndex() {
-        return info().getLastAppliedIndex();
+        return divisionInfo().getLastAppliedIndex();
     }
 
     /** Deletes the log segments that end at or before {@code index}. */
-    public CompletableFuture<Long> forgetLog(long index) {
+    public CompletableFuture<Long> purgeLog(long index) {
         return division.getRaftLog().purge(index);
     }
 
@@ -187,16 +187,16 @@ public final class RatisDivision implements Leadership, LeaderLog {
 
     /** Returns the newest configuration in the log, which may not be committed yet. */
     public ClusterConfiguration members() {
-        RaftConfiguration now = raftConfiguration();
+        RaftConfiguration configuration = raftConfiguration();
         return new ClusterConfiguration(
-                now.getLogEntryIndex(),
-                RatisPeers.members(now.getCurrentPeers()),
-                RatisPeers.members(now.getCurrentPeers(RaftPeerRole.LISTENER)),
+                configuration.getLogEntryIndex(),
+                RatisPeers.toMembers(configuration.getCurrentPeers()),
+                RatisPeers.toMembers(configuration.getCurrentPeers(RaftPeerRole.LISTENER)),
                 previousVoters());
     }
 
     /** Returns true unless a membership change is in progress. */
-    public boolean isStable() {
+    public boolean isConfigurationStable() {
         return raftConfiguration().getPreviousPeers().isEmpty()
                 && raftConfiguration().getPreviousPeers(RaftPeerRole.LISTENER).isEmpty();
     }
@@ -204,7 +204,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
     /** Returns whether a committed configuration includes this node and no membership change is in progress. */
     public boolean isMember() {
         ClusterConfiguration members = members();
-        return isStable() && members.index() >= 0 && members.index() <= commitIndex() && members.has(self());
+        return isConfigurationStable() && members.index() >= 0 && members.index() <= commitIndex() && members.hasMember(self());
     }
 
     /**
@@ -213,9 +213,9 @@ public final class RatisDivision implements Leadership, LeaderLog {
      */
     public Optional<IsMemberReply> isMember(NodeId id) {
         ClusterConfiguration members = members();
-        return isStable() && members.index() >= 0 && members.index() <= commitIndex()
+        return isConfigurationStable() && members.index() >= 0 && members.index() <= commitIndex()
                 ? Optional.of(IsMemberReply.newBuilder()
-                        .setMember(members.has(id))
+                        .setMember(members.hasMember(id))
                         .setConfigurationIndex(members.index())
                         .build())
                 : Optional.empty();
@@ -225,11 +225,11 @@ public final class RatisDivision implements Leadership, LeaderLog {
      * Returns the time since this node last heard from the leader: zero on the leader itself, and empty if no leader is
      * known.
      */
-    public Optional<Duration> leaderSilence() {
+    public Optional<Duration> timeSinceLeaderContact() {
         if (leader().isEmpty()) {
             return Optional.empty();
         }
-        RoleInfoProto role = info().getRoleInfoProto();
+        RoleInfoProto role = divisionInfo().getRoleInfoProto();
         return Optional.of(
                 role.hasFollowerInfo()
                         ? Duration.ofMillis(
@@ -239,13 +239,13 @@ public final class RatisDivision implements Leadership, LeaderLog {
 
     /** Returns whether Ratis has started and is waiting for this node to be added to the cluster. */
     public boolean isStarting() {
-        return info().getLifeCycleState() == LifeCycle.State.STARTING;
+        return divisionInfo().getLifeCycleState() == LifeCycle.State.STARTING;
     }
 
     /** Returns the last log index, or -1 if the log is empty. */
     public long lastIndex() {
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        return last == null ? -1 : last.getIndex();
+        TermIndex lastEntry = division.getRaftLog().getLastEntryTermIndex();
+        return lastEntry == null ? -1 : lastEntry.getIndex();
     }
 
     /** Returns the replication status of the other members, or an empty list unless this node is the leader. */
@@ -253,17 +253,17 @@ public final class RatisDivision implements Leadership, LeaderLog {
         if (!isReadyLeader()) {
             return List.of();
         }
-        List<ServerRpcProto> members = info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-        long[] held = info().getFollowerMatchIndices();
-        if (members.size() != held.length) {
+        List<ServerRpcProto> members = divisionInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        long[] matchIndexes = divisionInfo().getFollowerMatchIndices();
+        if (members.size() != matchIndexes.length) {
             return List.of(); // the membership is changing; otherwise both lists have the same order
         }
-        long last = lastIndex();
+        long lastIndex = lastIndex();
         List<Follower> followers = new ArrayList<>();
-        for (int i = 0; i < held.length; i++) {
+        for (int i = 0; i < matchIndexes.length; i++) {
             followers.add(Follower.newBuilder()
                     .setPeerId(members.get(i).getId().getId().toStringUtf8())
-                    .setLagEntries(Math.max(0, last - held[i]))
+                    .setLagEntries(Math.max(0, lastIndex - matchIndexes[i]))
                     .setSilenceMillis(members.get(i).getLastRpcElapsedTimeMs())
                     .build());
         }
@@ -275,16 +275,16 @@ public final class RatisDivision implements Leadership, LeaderLog {
      * each member separately. Other nodes hear only from the leader, so that contact determines the value for all
      * members.
      */
-    public Map<Member, Boolean> othersWithSilence(Duration timeout) {
-        Predicate<NodeId> isInContact = info().isLeader()
-                ? info().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+    public Map<Member, Boolean> contactLostByPeer(Duration timeout) {
+        Predicate<NodeId> isInContact = divisionInfo().isLeader()
+                ? divisionInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                         .filter(each -> each.getLastRpcElapsedTimeMs() <= timeout.toMillis())
                         .map(each -> NodeId.of(each.getId().getId().toStringUtf8()))
                         .collect(Collectors.toSet())::contains
-                : id -> leaderSilence()
-                        .filter(silence -> silence.compareTo(timeout) <= 0)
+                : id -> timeSinceLeaderContact()
+                        .filter(elapsed -> elapsed.compareTo(timeout) <= 0)
                         .isPresent();
-        return members().all().stream()
+        return members().allMembers().stream()
                 .filter(member -> !member.id().equals(self()))
                 .collect(Collectors.toMap(member -> member, member -> !isInContact.test(member.id())));
     }
@@ -295,14 +295,14 @@ public final class RatisDivision implements Leadership, LeaderLog {
         Thread.currentThread().interrupt();
         try {
             server.getServerRpc()
-                    .handleException(RatisPeers.ratis(id), new IOException("the connection is dead"), true);
+                    .handleException(RatisPeers.toPeerId(id), new IOException("the connection is dead"), true);
         } finally {
             Thread.interrupted();
         }
     }
 
     public LogSyncTimes logSyncTimes() {
-        syncTimes = syncTimes.updated(division.getMemberId().toString());
+        syncTimes = syncTimes.refreshIfStale(division.getMemberId().toString());
         return syncTimes;
     }
 
@@ -310,7 +310,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
         if (!isRunning()) {
             return RaftStatus.Role.NONE;
         }
-        return switch (info().getCurrentRole()) {
+        return switch (divisionInfo().getCurrentRole()) {
             case LEADER -> RaftStatus.Role.LEADER;
             case FOLLOWER -> RaftStatus.Role.FOLLOWER;
             case LISTENER -> RaftStatus.Role.NON_VOTER;
@@ -319,7 +319,7 @@ public final class RatisDivision implements Leadership, LeaderLog {
         };
     }
 
-    private DivisionInfo info() {
+    private DivisionInfo divisionInfo() {
         return division.getInfo();
     }
 

@@ -13,38 +13,38 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class RatisPeers {
     private RatisPeers() {}
 
-    static NodeId of(RaftPeerId id) {
+    static NodeId toNodeId(RaftPeerId id) {
         return NodeId.of(id.toString());
     }
 
-    public static RaftPeerId ratis(NodeId id) {
+    public static RaftPeerId toPeerId(NodeId id) {
         return RaftPeerId.valueOf(id.toString());
     }
 
     /** Converts Ratis peers to members, sorted by ID. */
-    public static List<Member> members(Collection<RaftPeer> peers) {
+    public static List<Member> toMembers(Collection<RaftPeer> peers) {
         return peers.stream()
-                .map(RatisPeers::member)
+                .map(RatisPeers::toMember)
                 .sorted(Comparator.comparing(Member::id))
                 .toList();
     }
 
-    static Member member(RaftPeer peer) {
-        return new Member(of(peer.getId()), peer.getAddress(), peer.getAdminAddress());
+    static Member toMember(RaftPeer peer) {
+        return new Member(toNodeId(peer.getId()), peer.getAddress(), peer.getAdminAddress());
     }
 
-    public static RaftPeer ratis(Member member) {
-        return builder(member).build();
+    public static RaftPeer toRaftPeer(Member member) {
+        return newPeerBuilder(member).build();
     }
 
     /** Converts a member to a Ratis listener (non-voter), for the configuration that Ratis reads at startup. */
-    public static RaftPeer listener(Member member) {
-        return builder(member).setStartupRole(RaftPeerRole.LISTENER).build();
+    public static RaftPeer toListenerPeer(Member member) {
+        return newPeerBuilder(member).setStartupRole(RaftPeerRole.LISTENER).build();
     }
 
-    private static RaftPeer.Builder builder(Member member) {
+    private static RaftPeer.Builder newPeerBuilder(Member member) {
         return RaftPeer.newBuilder()
-                .setId(ratis(member.id()))
+                .setId(toPeerId(member.id()))
                 .setAddress(member.raftAddress())
                 .setAdminAddress(member.adminAddress());
     }

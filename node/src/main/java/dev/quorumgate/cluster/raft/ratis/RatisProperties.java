@@ -21,7 +21,7 @@ import org.apache.ratis.util.TimeDuration;
 public final class RatisProperties {
     private static final int MEBIBYTE = 1 << 20;
 
-    private static final TimeDuration FIRST_ELECTION_MIN = millis(100);
+    private static final TimeDuration FIRST_ELECTION_MIN = durationOfMillis(100);
 
     private RatisProperties() {}
 
@@ -29,23 +29,23 @@ public final class RatisProperties {
      * Replaces a running server's short first election timeout with the regular timeout. The short timeout also limits
      * the time for collecting votes, so a slow network would never elect a leader.
      */
-    public static void endQuickStart(RaftProperties properties, RaftSettings settings) {
+    public static void useRegularElectionTimeout(RaftProperties properties, RaftSettings settings) {
         if (RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties).equals(FIRST_ELECTION_MIN)) {
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(settings.electionTimeout()));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, toTimeDuration(settings.electionTimeout()));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
-                    properties, time(settings.electionTimeout().dividedBy(2)));
+                    properties, toTimeDuration(settings.electionTimeout().dividedBy(2)));
         }
     }
 
     /** Returns the properties for a node that can read and write log entries of up to {@code entryBytesMax} bytes. */
     public static RaftProperties of(RaftSettings settings, int entryBytesMax) {
         RaftProperties properties = new RaftProperties();
-        setStorage(properties, settings.storage());
-        setTimes(properties, settings);
-        setLog(properties, settings, entryBytesMax);
-        setSnapshots(properties);
-        setNetwork(properties, settings);
-        setReadsAndWrites(properties, settings, entryBytesMax);
+        configureStorage(properties, settings.storage());
+        configureTimeouts(properties, settings);
+        configureLog(properties, settings, entryBytesMax);
+        configureSnapshots(properties);
+        configureNetwork(properties, settings);
+        configureReadsAndWrites(properties, settings, entryBytesMax);
         return properties;
     }
 
@@ -55,49 +55,49 @@ public final class RatisProperties {
      * the same lock, which can deadlock. The first election timeouts apply until the first role change, which is the
      * promotion.
      */
-    public static RaftProperties ofListener(RaftSettings settings, int entryBytesMax) {
+    public static RaftProperties forNonVoter(RaftSettings settings, int entryBytesMax) {
         RaftProperties properties = of(settings, entryBytesMax);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, TimeDuration.valueOf(24, TimeUnit.HOURS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, TimeDuration.valueOf(25, TimeUnit.HOURS));
         return properties;
     }
 
-    private static void setStorage(RaftProperties properties, Path storage) {
+    private static void configureStorage(RaftProperties properties, Path storage) {
         // both default to directories below /tmp
         RaftServerConfigKeys.setStorageDir(
-                properties, List.of(DataLayout.raft(storage).toFile()));
-        File removed = DataLayout.removed(storage).toFile();
-        RaftServerConfigKeys.setRemovedGroupsDir(properties, removed);
+                properties, List.of(DataLayout.raftDirectory(storage).toFile()));
+        File removedGroupsDirectory = DataLayout.removedRaftDirectory(storage).toFile();
+        RaftServerConfigKeys.setRemovedGroupsDir(properties, removedGroupsDirectory);
     }
 
-    private static void setTimes(RaftProperties properties, RaftSettings settings) {
-        TimeDuration max = time(settings.electionTimeout());
-        TimeDuration min = time(settings.electionTimeout().dividedBy(2));
+    private static void configureTimeouts(RaftProperties properties, RaftSettings settings) {
+        TimeDuration max = toTimeDuration(settings.electionTimeout());
+        TimeDuration min = toTimeDuration(settings.electionTimeout().dividedBy(2));
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         // A starting node has no leader to disrupt.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, FIRST_ELECTION_MIN);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(200));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, durationOfMillis(200));
         // Applies to appends; RatisStarter gives vote requests more time.
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(millis(3_000), max));
-        RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, millis(10_000));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.max(durationOfMillis(3_000), max));
+        RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, durationOfMillis(10_000));
         // Also the delay before a leader that lost its quorum stands for election again. The default is 10 s.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
-        RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, millis(10_000));
-        RaftServerConfigKeys.setStagingTimeout(properties, millis(10_000));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, durationOfMillis(2_000));
+        RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, durationOfMillis(10_000));
+        RaftServerConfigKeys.setStagingTimeout(properties, durationOfMillis(10_000));
         // Raft is safe across pauses, and a resumed virtual machine should simply rejoin
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.HOURS));
     }
 
-    private static void setLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
+    private static void configureLog(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
         // Keep segments small and cache few of them: the log is purged by whole segments, and closed segments stay on
         // the heap.
-        long share = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.LOG);
-        long segmentBytes = Math.min(Math.min(2L * MEBIBYTE, share / 6), settings.snapshotLogBytes() / 8);
+        long heapBudget = HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.LOG);
+        long segmentBytes = Math.min(Math.min(2L * MEBIBYTE, heapBudget / 6), settings.snapshotLogBytes() / 8);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
-                properties, SizeInBytes.valueOf(Math.min(6L * MEBIBYTE, share / 2)));
+                properties, SizeInBytes.valueOf(Math.min(6L * MEBIBYTE, heapBudget / 2)));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(Math.min(MEBIBYTE, segmentBytes)));
         // an entry above this limit makes the leader step down, so nothing larger may reach Ratis
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(entryBytesMax));
@@ -122,8 +122,8 @@ public final class RatisProperties {
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     }
 
-    private static void setSnapshots(RaftProperties properties) {
-        // Ratis takes a snapshot only at shutdown, which requires this trigger. SnapshotRequests takes the others.
+    private static void configureSnapshots(RaftProperties properties) {
+        // Ratis takes a snapshot only at shutdown, which requires this trigger. SnapshotScheduler takes the others.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
@@ -131,15 +131,15 @@ public final class RatisProperties {
         // only by the timeout, and sends it nothing until then. Large chunks with a long timeout are therefore no
         // solution for slow networks.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MEBIBYTE / 16));
-        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));
-        // A briefly absent member catches up from the log, without a snapshot. SnapshotRequests bounds the retained log
+        GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, durationOfMillis(1_000));
+        // A briefly absent member catches up from the log, without a snapshot. SnapshotScheduler bounds the retained log
         // by snapshots, and thus by bytes. Ratis would count entries, which may be megabytes each.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, false);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 0);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
-    private static void setNetwork(RaftProperties properties, RaftSettings settings) {
+    private static void configureNetwork(RaftProperties properties, RaftSettings settings) {
         GrpcConfigKeys.Server.setHost(properties, settings.listenHost());
         GrpcConfigKeys.Server.setPort(properties, settings.listenPort());
         // The leader's entry size limit, which bounds its messages, may exceed the local limit. This setting allocates
@@ -152,22 +152,22 @@ public final class RatisProperties {
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
     }
 
-    private static void setReadsAndWrites(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
+    private static void configureReadsAndWrites(RaftProperties properties, RaftSettings settings, int entryBytesMax) {
         // Needed to ask the leader for its commit index. These reads alone are not linearizable (see ReadIndexRounds).
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-        RaftServerConfigKeys.Read.setTimeout(properties, time(RaftSettings.TRY_TIMEOUT));
+        RaftServerConfigKeys.Read.setTimeout(properties, toTimeDuration(RaftSettings.ATTEMPT_TIMEOUT));
         RaftServerConfigKeys.Write.setElementLimit(properties, 1024);
         RaftServerConfigKeys.Write.setByteLimit(
                 properties, SizeInBytes.valueOf(Math.max(32L * MEBIBYTE, 4L * entryBytesMax)));
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(settings.retriedFor()));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, toTimeDuration(settings.retryPeriod()));
     }
 
-    private static TimeDuration millis(long millis) {
+    private static TimeDuration durationOfMillis(long millis) {
         return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
     }
 
-    private static TimeDuration time(Duration duration) {
-        return millis(duration.toMillis());
+    private static TimeDuration toTimeDuration(Duration duration) {
+        return durationOfMillis(duration.toMillis());
     }
 }

@@ -29,37 +29,37 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  * the trust manager, which can then verify host names.
  */
 public final class RatisTls {
-    private static final String PORT = "cluster port";
+    private static final String PORT_NAME = "cluster port";
 
     private final MutualTls tls;
-    private final HandshakeFailureLogger refusals = new HandshakeFailureLogger();
+    private final HandshakeFailureLogger failureLogger = new HandshakeFailureLogger();
 
     public RatisTls(MutualTls tls) {
         this.tls = tls;
     }
 
     /** Enables mutual TLS for outgoing Ratis connections. */
-    public void set(Parameters parameters) {
+    public void configureClient(Parameters parameters) {
         GrpcConfigKeys.TLS.setConf(
                 parameters,
                 GrpcTlsConfig.newBuilder()
-                        .setKeyManager(tls.keys())
-                        .setTrustManager(tls.trust())
+                        .setKeyManager(tls.keyManager())
+                        .setTrustManager(tls.trustManager())
                         .setMutualTls(true)
                         .setSslProvider(SslProvider.JDK)
                         .build());
     }
 
     /** Enables mutual TLS for incoming connections. Unlike the Ratis default, this setup logs failed handshakes. */
-    public void set(NettyServerBuilder builder) {
-        builder.protocolNegotiator(new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(serverContext())));
+    public void configureServer(NettyServerBuilder builder) {
+        builder.protocolNegotiator(new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
     }
 
-    private SslContext serverContext() {
+    private SslContext buildServerContext() {
         try {
-            return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), SslProvider.JDK)
-                    .ciphers(CipherOrder.fastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
-                    .trustManager(tls.trust())
+            return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()), SslProvider.JDK)
+                    .ciphers(CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
+                    .trustManager(tls.trustManager())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();
         } catch (SSLException e) {
@@ -112,7 +112,7 @@ public final class RatisTls {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            refusals.ofCaller(PORT, context.channel().remoteAddress(), cause);
+            failureLogger.logInboundFailure(PORT_NAME, context.channel().remoteAddress(), cause);
             context.fireExceptionCaught(cause);
         }
     }

@@ -15,20 +15,20 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * The directory of one Raft snapshot, named {@code snapshot.<term>_<index>}.
  *
- * @param at the position of the last log entry that the snapshot includes
+ * @param position the position of the last log entry that the snapshot includes
  */
-public record SnapshotDirectory(Path path, LogPosition at) {
+public record SnapshotDirectory(Path path, LogPosition position) {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final String DIGEST_SUFFIX = ".md5";
 
     /** Returns the directory for the snapshot with the given term and index, under the snapshot root directory. */
-    public static SnapshotDirectory of(Path all, long term, long index) {
-        return new SnapshotDirectory(all.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
+    public static SnapshotDirectory of(Path snapshotRoot, long term, long index) {
+        return new SnapshotDirectory(snapshotRoot.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
     }
 
     /** Returns the snapshots in a directory, newest first. */
-    public static List<SnapshotDirectory> in(Path all) throws IOException {
-        try (Stream<Path> files = Files.list(all)) {
+    public static List<SnapshotDirectory> list(Path snapshotRoot) throws IOException {
+        try (Stream<Path> files = Files.list(snapshotRoot)) {
             return files.flatMap(file -> parse(file).stream())
                     .sorted(Comparator.comparing(SnapshotDirectory::termIndex).reversed())
                     .toList();
@@ -44,13 +44,13 @@ public record SnapshotDirectory(Path path, LogPosition at) {
     }
 
     public TermIndex termIndex() {
-        return TermIndex.valueOf(at.term(), at.index());
+        return TermIndex.valueOf(position.term(), position.index());
     }
 
     /** Returns the snapshot's RocksDB checkpoint files, sorted by name. */
-    public List<Path> files() throws IOException {
+    public List<Path> listFiles() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
-            return files.filter(file -> !isDigest(file)).sorted().toList();
+            return files.filter(file -> !isDigestFile(file)).sorted().toList();
         }
     }
 
@@ -58,13 +58,13 @@ public record SnapshotDirectory(Path path, LogPosition at) {
      * Returns whether this snapshot was received from the leader, as shown by the digest that Ratis leaves next to each
      * received file.
      */
-    public boolean isReceived() throws IOException {
+    public boolean isFromLeader() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
-            return files.anyMatch(SnapshotDirectory::isDigest);
+            return files.anyMatch(SnapshotDirectory::isDigestFile);
         }
     }
 
-    private static boolean isDigest(Path file) {
+    private static boolean isDigestFile(Path file) {
         return file.toString().endsWith(DIGEST_SUFFIX);
     }
 }

@@ -20,14 +20,14 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * index from the known leader, and retries until the timeout, because the leader may change. Thread-safe.
  */
 public final class LeaderLocator implements AutoCloseable {
-    private static final long PAUSE_MILLIS = 20;
+    private static final long RETRY_DELAY_MILLIS = 20;
 
-    private static final Duration SILENCE_CHECK_MAX = Duration.ofMillis(500);
+    private static final Duration PROBE_TIMEOUT_MAX = Duration.ofMillis(500);
 
     private final RatisDivision division;
     private final ReadIndexRounds rounds;
     private final PeerLink link;
-    private final SingleThreadExecutor thread = new SingleThreadExecutor("leader-search");
+    private final SingleThreadExecutor executor = new SingleThreadExecutor("leader-search");
 
     public LeaderLocator(RatisDivision division, ReadIndexRounds rounds, PeerLink link) {
         this.division = division;
@@ -47,78 +47,78 @@ public final class LeaderLocator implements AutoCloseable {
      * the unreachable voters.
      */
     public CompletableFuture<Leader> find(Duration timeout) {
-        Duration check = silenceCheck(timeout);
+        Duration probeTimeout = probeTimeout(timeout);
         Search search =
-                new Search(System.nanoTime() + timeout.minus(check).toNanos(), check, new CompletableFuture<>());
-        attempt(search);
+                new Search(System.nanoTime() + timeout.minus(probeTimeout).toNanos(), probeTimeout, new CompletableFuture<>());
+        requestReadIndex(search);
         return search.result;
     }
 
     /** Returns how much of a search timeout is reserved, at the end, for probing which voters are unreachable. */
-    static Duration silenceCheck(Duration timeout) {
-        return timeout.compareTo(SILENCE_CHECK_MAX.multipliedBy(2)) > 0 ? SILENCE_CHECK_MAX : timeout.dividedBy(2);
+    static Duration probeTimeout(Duration timeout) {
+        return timeout.compareTo(PROBE_TIMEOUT_MAX.multipliedBy(2)) > 0 ? PROBE_TIMEOUT_MAX : timeout.dividedBy(2);
     }
 
-    private void attempt(Search search) {
+    private void requestReadIndex(Search search) {
         Optional<Member> leader = division.leaderIfRunning();
         if (leader.isEmpty()) {
-            retry(search, new ReadIndexResult.Unconfirmed("this node has no known leader", List.of()));
+            retryOrFail(search, new ReadIndexResult.Unconfirmed("this node has no known leader", List.of()));
             return;
         }
-        Member asked = leader.get();
+        Member knownLeader = leader.get();
         Futures.whenDone(
-                asked.id().equals(division.self())
-                        ? rounds.confirm()
-                        : link.readIndex(asked, tryTimeout(search.deadlineNanos)),
+                knownLeader.id().equals(division.self())
+                        ? rounds.confirmReadIndex()
+                        : link.readIndex(knownLeader, attemptTimeout(search.deadlineNanos)),
                 (response, failure) -> {
                     if (response instanceof ReadIndexResult.Confirmed confirmed) {
-                        search.result.complete(new Leader(asked, confirmed.index()));
+                        search.result.complete(new Leader(knownLeader, confirmed.index()));
                     } else if (response instanceof ReadIndexResult.Unconfirmed unconfirmed) {
-                        retry(search, unconfirmed);
+                        retryOrFail(search, unconfirmed);
                     } else {
-                        String reason = "the leader, " + asked.name() + ", does not respond";
-                        retry(search, new ReadIndexResult.Unconfirmed(reason, List.of(asked.name())));
+                        String reason = "the leader, " + knownLeader.name() + ", does not respond";
+                        retryOrFail(search, new ReadIndexResult.Unconfirmed(reason, List.of(knownLeader.name())));
                     }
                 });
     }
 
-    private static Duration tryTimeout(long deadlineNanos) {
-        Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
-        return left.compareTo(RaftSettings.TRY_TIMEOUT) < 0 ? left : RaftSettings.TRY_TIMEOUT;
+    private static Duration attemptTimeout(long deadlineNanos) {
+        Duration remaining = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
+        return remaining.compareTo(RaftSettings.ATTEMPT_TIMEOUT) < 0 ? remaining : RaftSettings.ATTEMPT_TIMEOUT;
     }
 
-    private void retry(Search search, ReadIndexResult.Unconfirmed why) {
-        if (search.deadlineNanos - System.nanoTime() <= 0 || !thread.later(PAUSE_MILLIS, () -> attempt(search))) {
-            fail(search, why);
+    private void retryOrFail(Search search, ReadIndexResult.Unconfirmed lastResult) {
+        if (search.deadlineNanos - System.nanoTime() <= 0 || !executor.schedule(RETRY_DELAY_MILLIS, () -> requestReadIndex(search))) {
+            failWithNoQuorum(search, lastResult);
         }
     }
 
     /** Fails the search after probing all other voters, so that the error can name the unreachable voters. */
-    private void fail(Search search, ReadIndexResult.Unconfirmed why) {
+    private void failWithNoQuorum(Search search, ReadIndexResult.Unconfirmed lastResult) {
         List<Member> voters = division.voters();
-        Set<String> silent = new ConcurrentSkipListSet<>(why.silentMembers());
+        Set<String> unreachable = new ConcurrentSkipListSet<>(lastResult.unreachableMembers());
         CompletableFuture<?>[] responses = voters.stream()
                 .filter(voter -> !voter.id().equals(division.self()))
-                .map(voter -> link.currentTerm(voter, search.silenceCheck).exceptionally(failure -> {
-                    silent.add(voter.name());
+                .map(voter -> link.currentTerm(voter, search.probeTimeout).exceptionally(failure -> {
+                    unreachable.add(voter.name());
                     return -1L;
                 }))
                 .toArray(CompletableFuture<?>[]::new);
         Futures.whenDone(
                 CompletableFuture.allOf(responses),
                 (done, failure) -> search.result.completeExceptionally(new NoQuorumException(
-                        why.reason() + "; "
-                                + (silent.isEmpty()
+                        lastResult.reason() + "; "
+                                + (unreachable.isEmpty()
                                         ? "all members respond"
-                                        : "no response from " + String.join(", ", silent)),
+                                        : "no response from " + String.join(", ", unreachable)),
                         voters.size(),
-                        List.copyOf(silent))));
+                        List.copyOf(unreachable))));
     }
 
-    private record Search(long deadlineNanos, Duration silenceCheck, CompletableFuture<Leader> result) {}
+    private record Search(long deadlineNanos, Duration probeTimeout, CompletableFuture<Leader> result) {}
 
     @Override
     public void close() {
-        thread.close();
+        executor.close();
     }
 }

@@ -26,17 +26,17 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
      * The interval between commit index requests. One request is not enough, because a heartbeat carries no commit
      * index while entries are in flight to the follower.
      */
-    private static final long REQUEST_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
 
-    private final LeaderLocator search;
-    private final AppliedIndex applied;
+    private final LeaderLocator leaderLocator;
+    private final AppliedIndex appliedIndex;
     private final Supplier<StateView> view;
     private final LongConsumer requestCommitIndex;
     private final Duration timeout;
-    private final SingleThreadExecutor thread = new SingleThreadExecutor("read-barrier");
-    private final CommitIndexRequests requests = new CommitIndexRequests();
+    private final SingleThreadExecutor executor = new SingleThreadExecutor("read-barrier");
+    private final CommitIndexPoller poller = new CommitIndexPoller();
     /** The {@link System#nanoTime} at which the latest successful linearizable read started. */
-    private final AtomicReference<@Nullable Long> confirmedRead = new AtomicReference<>();
+    private final AtomicReference<@Nullable Long> lastConfirmedReadNanos = new AtomicReference<>();
 
     /**
      * Creates the barrier.
@@ -47,35 +47,35 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
      * @param timeout the timeout for a read
      */
     public ReadBarrier(
-            LeaderLocator search,
-            AppliedIndex applied,
+            LeaderLocator leaderLocator,
+            AppliedIndex appliedIndex,
             Supplier<StateView> view,
             LongConsumer requestCommitIndex,
             Duration timeout) {
-        this.search = search;
-        this.applied = applied;
+        this.leaderLocator = leaderLocator;
+        this.appliedIndex = appliedIndex;
         this.view = view;
         this.requestCommitIndex = requestCommitIndex;
         this.timeout = timeout;
     }
 
     @Override
-    public Optional<Duration> sinceConfirmed() {
-        return Optional.ofNullable(confirmedRead.get()).map(begun -> Duration.ofNanos(System.nanoTime() - begun));
+    public Optional<Duration> timeSinceConfirmedRead() {
+        return Optional.ofNullable(lastConfirmedReadNanos.get()).map(startNanos -> Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     @Override
-    public StateView latest() {
+    public StateView latestView() {
         return view.get();
     }
 
     @Override
-    public CompletableFuture<StateView> linearizable() {
-        long begun = System.nanoTime();
+    public CompletableFuture<StateView> readLinearizable() {
+        long startNanos = System.nanoTime();
         CompletableFuture<StateView> result = new CompletableFuture<>();
-        Futures.whenDone(search.find(timeout), (leader, failure) -> {
+        Futures.whenDone(leaderLocator.find(timeout), (leader, failure) -> {
             if (leader != null) {
-                await(leader.readIndex(), begun, result);
+                completeWhenApplied(leader.readIndex(), startNanos, result);
             } else {
                 result.completeExceptionally(
                         new ReadUnavailableException("no majority confirmed in " + timeout.toSeconds()
@@ -85,20 +85,20 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
         return result;
     }
 
-    private void await(long index, long begun, CompletableFuture<StateView> result) {
+    private void completeWhenApplied(long index, long startNanos, CompletableFuture<StateView> result) {
         // Time out no later than a leader search, so that a client with the same timeout still gets the reason.
-        Duration left = timeout.minus(LeaderLocator.silenceCheck(timeout)).minusNanos(System.nanoTime() - begun);
-        Futures.whenDone(reached(index, left), (isReached, failure) -> {
+        Duration remaining = timeout.minus(LeaderLocator.probeTimeout(timeout)).minusNanos(System.nanoTime() - startNanos);
+        Futures.whenDone(whenApplied(index, remaining), (isReached, failure) -> {
             StateView current = view.get();
             if (current.position().appliedIndex() >= index) {
-                confirmedRead.accumulateAndGet(begun, (a, b) -> a == null || b - a > 0 ? b : a);
+                lastConfirmedReadNanos.accumulateAndGet(startNanos, (a, b) -> a == null || b - a > 0 ? b : a);
                 result.complete(current);
             } else if (Boolean.TRUE.equals(isReached)) {
                 result.completeExceptionally(
                         new ReadUnavailableException("this node is loading a snapshot from the leader"));
             } else {
                 result.completeExceptionally(new ReadUnavailableException("waited " + timeout.toSeconds()
-                        + " s for log index " + index + ", this node has applied " + applied.get()
+                        + " s for log index " + index + ", this node has applied " + appliedIndex.get()
                         + "; is its disk slow, or is it catching up?"));
             }
         });
@@ -108,49 +108,49 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
      * Returns a future that completes with true as soon as this node has applied {@code index}, or with false after
      * {@code maxWait}.
      */
-    public CompletableFuture<Boolean> reached(long index, Duration maxWait) {
-        CompletableFuture<Void> reached = applied.reached(index);
+    public CompletableFuture<Boolean> whenApplied(long index, Duration maxWait) {
+        CompletableFuture<Void> reached = appliedIndex.whenApplied(index);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         Futures.whenDone(reached, (done, failure) -> result.complete(failure == null));
         if (!reached.isDone()) {
-            requests.repeatUntil(index, System.nanoTime() + maxWait.toNanos());
-            thread.later(maxWait.toMillis(), () -> reached.cancel(false));
+            poller.pollUntilApplied(index, System.nanoTime() + maxWait.toNanos());
+            executor.schedule(maxWait.toMillis(), () -> reached.cancel(false));
         }
         return result;
     }
 
     @Override
     public void close() {
-        thread.close();
+        executor.close();
     }
 
     /**
      * Polls the leader for its commit index on behalf of all waiting reads. The fields are confined to the barrier's
      * executor thread.
      */
-    private final class CommitIndexRequests {
-        private long wanted = -1;
+    private final class CommitIndexPoller {
+        private long targetIndex = -1;
         private long deadlineNanos = System.nanoTime();
         private boolean isRunning;
 
         /** Requests the commit index repeatedly until this node has applied {@code index} or the deadline passes. */
-        void repeatUntil(long index, long deadline) {
-            thread.run(() -> {
-                wanted = Math.max(wanted, index);
+        void pollUntilApplied(long index, long deadline) {
+            executor.run(() -> {
+                targetIndex = Math.max(targetIndex, index);
                 deadlineNanos = deadline - deadlineNanos > 0 ? deadline : deadlineNanos;
                 if (!isRunning) {
-                    repeat();
+                    poll();
                 }
             });
         }
 
-        private void repeat() {
-            isRunning = applied.get() < wanted && deadlineNanos - System.nanoTime() > 0;
+        private void poll() {
+            isRunning = appliedIndex.get() < targetIndex && deadlineNanos - System.nanoTime() > 0;
             if (isRunning) {
-                requestCommitIndex.accept(wanted);
-                thread.later(REQUEST_MILLIS, this::repeat);
+                requestCommitIndex.accept(targetIndex);
+                executor.schedule(POLL_MILLIS, this::poll);
             } else {
-                wanted = -1; // later reads do not wait for an index that was not reached in time
+                targetIndex = -1; // later reads do not wait for an index that was not reached in time
             }
         }
     }

@@ -36,10 +36,10 @@ public final class ReadIndexRounds {
     private final Object lock = new Object();
 
     @GuardedBy("lock")
-    private boolean underWay;
+    private boolean isRoundInProgress;
 
     @GuardedBy("lock")
-    private List<CompletableFuture<ReadIndexResult>> waiting = new ArrayList<>();
+    private List<CompletableFuture<ReadIndexResult>> pendingRequests = new ArrayList<>();
 
     /**
      * Creates the read index provider.
@@ -56,14 +56,14 @@ public final class ReadIndexRounds {
      * Requests a read index that covers all writes acknowledged before this call. The future never completes
      * exceptionally.
      */
-    public CompletableFuture<ReadIndexResult> confirm() {
+    public CompletableFuture<ReadIndexResult> confirmReadIndex() {
         CompletableFuture<ReadIndexResult> result = new CompletableFuture<>();
         synchronized (lock) {
-            waiting.add(result);
-            if (underWay) {
+            pendingRequests.add(result);
+            if (isRoundInProgress) {
                 return result;
             }
-            underWay = true;
+            isRoundInProgress = true;
         }
         runRounds();
         return result;
@@ -71,41 +71,41 @@ public final class ReadIndexRounds {
 
     private void runRounds() {
         while (true) {
-            List<CompletableFuture<ReadIndexResult>> asking;
+            List<CompletableFuture<ReadIndexResult>> requests;
             synchronized (lock) {
-                if (waiting.isEmpty()) {
-                    underWay = false;
+                if (pendingRequests.isEmpty()) {
+                    isRoundInProgress = false;
                     return;
                 }
-                asking = waiting;
-                waiting = new ArrayList<>();
+                requests = pendingRequests;
+                pendingRequests = new ArrayList<>();
             }
             CompletableFuture<ReadIndexResult> round = CompletableFuture.<Void>completedFuture(null)
-                    .thenCompose(now -> round())
+                    .thenCompose(unused -> startRound())
                     .exceptionally(failure ->
                             new ReadIndexResult.Unconfirmed("asking the voters failed: " + failure, List.of()));
             if (!round.isDone()) {
                 Futures.whenDone(round, (response, failure) -> {
-                    asking.forEach(each -> each.complete(response));
+                    requests.forEach(each -> each.complete(response));
                     runRounds();
                 });
                 return;
             }
             ReadIndexResult response = round.join();
-            asking.forEach(each -> each.complete(response));
+            requests.forEach(each -> each.complete(response));
         }
     }
 
-    private CompletableFuture<ReadIndexResult> round() {
+    private CompletableFuture<ReadIndexResult> startRound() {
         if (!leadership.isReadyLeader()) {
             return CompletableFuture.completedFuture(
                     new ReadIndexResult.Unconfirmed("the leader is not ready yet", List.of()));
         }
         Round round = new Round(leadership.self(), leadership.voters(), leadership.previousVoters(), leadership.term());
         long index = leadership.commitIndex();
-        return round.decide(link, timeout).thenApply(confirmed -> {
+        return round.pollVoters(link, timeout).thenApply(confirmed -> {
             if (!confirmed) {
-                return new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", round.silentMembers());
+                return new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", round.unreachableMembers());
             }
             return leadership.isReadyLeader() && leadership.term() == round.term
                     ? new ReadIndexResult.Confirmed(index)
@@ -121,36 +121,36 @@ public final class ReadIndexRounds {
         private final NodeId self;
 
         @GuardedBy("this")
-        private final TreeSet<NodeId> agreeing = new TreeSet<>();
+        private final TreeSet<NodeId> confirmedVoters = new TreeSet<>();
 
         @GuardedBy("this")
-        private final TreeSet<NodeId> silent = new TreeSet<>();
+        private final TreeSet<NodeId> unreachableVoters = new TreeSet<>();
 
         @GuardedBy("this")
-        private boolean overruled;
+        private boolean hasSeenHigherTerm;
 
         Round(NodeId self, List<Member> voters, List<Member> previousVoters, long term) {
             this.self = self;
             this.voters = voters;
             this.previousVoters = previousVoters;
             this.term = term;
-            agreeing.add(self);
+            confirmedVoters.add(self);
         }
 
         /**
          * Asks the voters for their terms. The future completes as soon as the outcome is certain, with true if every
          * required quorum confirms the leader.
          */
-        CompletableFuture<Boolean> decide(PeerLink link, Duration timeout) {
+        CompletableFuture<Boolean> pollVoters(PeerLink link, Duration timeout) {
             CompletableFuture<Boolean> decision = new CompletableFuture<>();
-            settle(decision);
-            TreeSet<NodeId> asked = new TreeSet<>(List.of(self));
-            for (List<Member> set : List.of(voters, previousVoters)) {
-                for (Member voter : set) {
-                    if (asked.add(voter.id())) {
+            completeIfDecided(decision);
+            TreeSet<NodeId> polledVoters = new TreeSet<>(List.of(self));
+            for (List<Member> voterSet : List.of(voters, previousVoters)) {
+                for (Member voter : voterSet) {
+                    if (polledVoters.add(voter.id())) {
                         Futures.whenDone(link.currentTerm(voter, timeout), (response, failure) -> {
-                            note(voter.id(), response);
-                            settle(decision);
+                            recordResponse(voter.id(), response);
+                            completeIfDecided(decision);
                         });
                     }
                 }
@@ -158,46 +158,46 @@ public final class ReadIndexRounds {
             return decision;
         }
 
-        synchronized List<String> silentMembers() {
-            return silent.stream().map(NodeId::name).toList();
+        synchronized List<String> unreachableMembers() {
+            return unreachableVoters.stream().map(NodeId::name).toList();
         }
 
-        private synchronized void note(NodeId voter, @org.jspecify.annotations.Nullable Long response) {
-            if (response == null) {
-                silent.add(voter);
-            } else if (response <= term) {
-                agreeing.add(voter);
+        private synchronized void recordResponse(NodeId voter, @org.jspecify.annotations.Nullable Long voterTerm) {
+            if (voterTerm == null) {
+                unreachableVoters.add(voter);
+            } else if (voterTerm <= term) {
+                confirmedVoters.add(voter);
             } else {
-                overruled = true;
+                hasSeenHigherTerm = true;
             }
         }
 
-        private void settle(CompletableFuture<Boolean> decision) {
-            boolean agreed;
-            boolean impossible;
+        private void completeIfDecided(CompletableFuture<Boolean> decision) {
+            boolean isConfirmed;
+            boolean hasFailed;
             synchronized (this) {
-                agreed = !overruled && majority(voters) && majority(previousVoters);
-                impossible = overruled || hopeless(voters) || hopeless(previousVoters);
+                isConfirmed = !hasSeenHigherTerm && hasQuorum(voters) && hasQuorum(previousVoters);
+                hasFailed = hasSeenHigherTerm || isQuorumImpossible(voters) || isQuorumImpossible(previousVoters);
             }
-            if (agreed) {
+            if (isConfirmed) {
                 decision.complete(true);
-            } else if (impossible) {
+            } else if (hasFailed) {
                 decision.complete(false);
             }
         }
 
         @GuardedBy("this")
-        private boolean majority(List<Member> set) {
-            return set.isEmpty() || count(set, agreeing) > set.size() / 2;
+        private boolean hasQuorum(List<Member> voterSet) {
+            return voterSet.isEmpty() || countVotersIn(voterSet, confirmedVoters) > voterSet.size() / 2;
         }
 
         @GuardedBy("this")
-        private boolean hopeless(List<Member> set) {
-            return !set.isEmpty() && set.size() - count(set, silent) <= set.size() / 2;
+        private boolean isQuorumImpossible(List<Member> voterSet) {
+            return !voterSet.isEmpty() && voterSet.size() - countVotersIn(voterSet, unreachableVoters) <= voterSet.size() / 2;
         }
 
-        private static long count(List<Member> set, Set<NodeId> ids) {
-            return set.stream().filter(voter -> ids.contains(voter.id())).count();
+        private static long countVotersIn(List<Member> voterSet, Set<NodeId> ids) {
+            return voterSet.stream().filter(voter -> ids.contains(voter.id())).count();
         }
     }
 }

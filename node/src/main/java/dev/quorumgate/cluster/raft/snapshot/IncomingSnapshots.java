@@ -18,13 +18,13 @@ public final class IncomingSnapshots {
 
     IncomingSnapshots(Path directory) throws IOException {
         this.directory = directory;
-        WorkingCopy.delete(directory); // no transfer survives a restart
+        WorkingCopy.deleteRecursively(directory); // no transfer survives a restart
     }
 
     /** Deletes the files of interrupted transfers. The newest transfer may still be running. */
-    public synchronized void deleteInterrupted() throws IOException {
-        for (Path old : transfers().stream().skip(1).toList()) {
-            WorkingCopy.delete(old);
+    public synchronized void deleteInterruptedTransfers() throws IOException {
+        for (Path transfer : listTransfers().stream().skip(1).toList()) {
+            WorkingCopy.deleteRecursively(transfer);
         }
     }
 
@@ -32,36 +32,36 @@ public final class IncomingSnapshots {
      * Verifies and syncs the snapshot that has just been received, and deletes it on failure. Ratis checks only that
      * the files match the leader's files, which may themselves be corrupt.
      */
-    synchronized void accept() throws IOException {
+    synchronized void verifyAndSyncNewest() throws IOException {
         try {
-            Path transfer = transfers().get(0);
-            verify(SnapshotDirectory.in(transfer).stream()
+            Path transfer = listTransfers().get(0);
+            verify(SnapshotDirectory.list(transfer).stream()
                     .findFirst()
                     .orElseThrow(() -> new IOException("it has no files")));
-            DurableFile.syncAll(directory);
+            DurableFile.syncRecursively(directory);
         } catch (IOException e) {
-            WorkingCopy.delete(directory);
+            WorkingCopy.deleteRecursively(directory);
             throw new IOException("discarded a snapshot from the leader: " + e.getMessage(), e);
         }
     }
 
     private void verify(SnapshotDirectory snapshot) throws IOException {
         Path copy = directory.resolve("verification");
-        WorkingCopy.make(Optional.of(snapshot.path()), copy);
+        WorkingCopy.create(Optional.of(snapshot.path()), copy);
         try (ReadOnlyStore store = ReadOnlyStore.open(copy, snapshot.path().getFileName())) {
-            store.verify(snapshot.at().index());
+            store.verify(snapshot.position().index());
         } finally {
-            WorkingCopy.delete(copy);
+            WorkingCopy.deleteRecursively(copy);
         }
     }
 
     /** Returns the directories of all snapshot transfers, newest first. */
-    private List<Path> transfers() throws IOException {
+    private List<Path> listTransfers() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.sorted(Comparator.comparingLong(each -> -each.toFile().lastModified()))
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.sorted(Comparator.comparingLong(each -> -each.toFile().lastModified()))
                     .toList();
         }
     }

@@ -19,9 +19,9 @@ public final class OutgoingSnapshotCheck {
      * The check interval as a multiple of the check duration. Limits checks to 1 % of the time, because Ratis keeps
      * sending even to a member that is down.
      */
-    private static final int PAUSE_FACTOR = 100;
+    private static final int INTERVAL_FACTOR = 100;
 
-    private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+    private static final long INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * Matches the I/O errors that indicate an unreadable snapshot, as opposed to errors such as a full disk or too many
@@ -29,22 +29,22 @@ public final class OutgoingSnapshotCheck {
      */
     private static final Pattern UNREADABLE = Pattern.compile("Input/output error|No such file or directory");
 
-    private final Checkpoints checkpoints;
-    private final SnapshotPins pins;
-    private long dueNanos = System.nanoTime();
+    private final SnapshotStorage snapshotStorage;
+    private final PinnedSnapshots pins;
+    private long nextCheckNanos = System.nanoTime();
 
-    public OutgoingSnapshotCheck(Checkpoints checkpoints, SnapshotPins pins) {
-        this.checkpoints = checkpoints;
+    public OutgoingSnapshotCheck(SnapshotStorage snapshotStorage, PinnedSnapshots pins) {
+        this.snapshotStorage = snapshotStorage;
         this.pins = pins;
     }
 
     /** Returns a description of the snapshot's corruption, or empty if none is found or no check is due. */
-    public Optional<String> findDamage() {
-        long begun = System.nanoTime();
-        if (begun - dueNanos < 0 || !checkpoints.isNewestBeingSent()) {
+    public Optional<String> findCorruption() {
+        long startNanos = System.nanoTime();
+        if (startNanos - nextCheckNanos < 0 || !snapshotStorage.isNewestBeingSent()) {
             return Optional.empty();
         }
-        try (PinnedSnapshot snapshot = pins.pin()) {
+        try (PinnedSnapshot snapshot = pins.pinNewest()) {
             snapshot.verify();
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
@@ -54,7 +54,7 @@ public final class OutgoingSnapshotCheck {
             }
             logger.warn("cannot verify the snapshot that another member needs: {}", message);
         } finally {
-            dueNanos = begun + Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (System.nanoTime() - begun));
+            nextCheckNanos = startNanos + Math.max(INTERVAL_NANOS_MIN, INTERVAL_FACTOR * (System.nanoTime() - startNanos));
         }
         return Optional.empty();
     }

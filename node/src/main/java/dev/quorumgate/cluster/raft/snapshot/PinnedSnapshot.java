@@ -11,42 +11,42 @@ import java.nio.file.Path;
 public final class PinnedSnapshot implements Closeable {
     private final Path directory;
     private final ReadOnlyStore store;
-    private final ReadOnlyStore.About about;
-    private final Checkpoints.Copied copied;
+    private final ReadOnlyStore.Metadata metadata;
+    private final SnapshotStorage.CopyInfo copyInfo;
 
-    private PinnedSnapshot(Path directory, ReadOnlyStore store, Checkpoints.Copied copied) throws IOException {
+    private PinnedSnapshot(Path directory, ReadOnlyStore store, SnapshotStorage.CopyInfo copyInfo) throws IOException {
         this.directory = directory;
         this.store = store;
-        this.copied = copied;
-        this.about = store.about();
+        this.copyInfo = copyInfo;
+        this.metadata = store.readMetadata();
     }
 
     /** Opens the snapshot copy in {@code directory}. Closing the result deletes the directory. */
-    static PinnedSnapshot open(Path directory, Checkpoints.Copied copied) throws IOException {
-        ReadOnlyStore store = ReadOnlyStore.open(directory, copied.origin());
+    static PinnedSnapshot open(Path directory, SnapshotStorage.CopyInfo copyInfo) throws IOException {
+        ReadOnlyStore store = ReadOnlyStore.open(directory, copyInfo.origin());
         try {
-            return new PinnedSnapshot(directory, store, copied);
+            return new PinnedSnapshot(directory, store, copyInfo);
         } catch (IOException | RuntimeException e) {
             store.close();
             throw e;
         }
     }
 
-    public ReadOnlyStore.About about() {
-        return about;
+    public ReadOnlyStore.Metadata metadata() {
+        return metadata;
     }
 
-    public long groups() {
-        return copied.size().groups();
+    public long groupCount() {
+        return copyInfo.size().groups();
     }
 
-    public long series() {
-        return copied.size().series();
+    public long seriesCount() {
+        return copyInfo.size().series();
     }
 
     /** Checks the snapshot for corruption, using {@link ReadOnlyStore#verify}. */
     void verify() throws IOException {
-        store.verify(copied.index());
+        store.verify(copyInfo.index());
     }
 
     /** Returns a single-use cursor over all records in the snapshot. */
@@ -57,6 +57,6 @@ public final class PinnedSnapshot implements Closeable {
     @Override
     public void close() throws IOException {
         store.close();
-        WorkingCopy.delete(directory);
+        WorkingCopy.deleteRecursively(directory);
     }
 }

@@ -29,49 +29,49 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotWriter {
     private static final Logger logger = LoggerFactory.getLogger(SnapshotWriter.class);
 
-    private static final long SPARE_BYTES = 1 << 20;
+    private static final long HEADROOM_BYTES = 1 << 20;
 
     /**
      * The store lag, in log bytes, that triggers an early store update. Replaced groups stay on the heap until the
      * update, and large groups may occupy twice their log size.
      */
-    private static final long STORE_LAG_BYTES_MAX = HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.STORE_LAG);
+    private static final long STORE_LAG_BYTES_MAX = HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.STORE_LAG);
 
     /** The store lag, in log bytes, above which the apply thread blocks and pushes wait. */
-    private static final long WAITING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
+    private static final long BLOCKING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
 
     private final RaftSettings settings;
-    private final Checkpoints checkpoints;
-    private final Supplier<AppliedState> latest;
-    private final BooleanSupplier isPaused;
+    private final SnapshotStorage snapshotStorage;
+    private final Supplier<AppliedState> latestState;
+    private final BooleanSupplier isInstallingSnapshot;
     private final ReentrantLock lock = new ReentrantLock();
     private final LiveStore store;
 
     // Keep only numbers from earlier states, because an old state view would retain replaced groups on the heap.
-    private volatile long logBytesOfUpdate;
-    private volatile long logBytesOfSnapshot;
-    private volatile long rulesOfSnapshot;
+    private volatile long logBytesAtUpdate;
+    private volatile long logBytesAtSnapshot;
+    private volatile long rulesVersionAtSnapshot;
 
     private volatile boolean hasFailed;
-    private volatile boolean isAwaited;
+    private volatile boolean isApplyBlocked;
 
     /**
      * Creates the writer.
      *
-     * @param isPaused true while Ratis is installing a snapshot from the leader, which replaces the snapshot root
+     * @param isInstallingSnapshot true while Ratis is installing a snapshot from the leader, which replaces the snapshot root
      *     directory
      */
     public SnapshotWriter(
             UUID clusterId,
             RaftSettings settings,
-            Checkpoints checkpoints,
-            Supplier<AppliedState> latest,
-            BooleanSupplier isPaused) {
-        this.isPaused = isPaused;
+            SnapshotStorage snapshotStorage,
+            Supplier<AppliedState> latestState,
+            BooleanSupplier isInstallingSnapshot) {
+        this.isInstallingSnapshot = isInstallingSnapshot;
         this.settings = settings;
-        this.checkpoints = checkpoints;
-        this.latest = latest;
-        this.store = new LiveStore(DataLayout.live(settings.storage()), clusterId.toString());
+        this.snapshotStorage = snapshotStorage;
+        this.latestState = latestState;
+        this.store = new LiveStore(DataLayout.liveStoreDirectory(settings.storage()), clusterId.toString());
     }
 
     /** Opens a new copy of the newest snapshot, and returns its state. */
@@ -85,27 +85,27 @@ public final class SnapshotWriter {
     }
 
     private AppliedState loadNewest() throws IOException {
-        Path origin = checkpoints.newestDirectory().orElse(DataLayout.live(settings.storage()));
-        GroupStore.Content content;
+        Path origin = snapshotStorage.newestDirectory().orElse(DataLayout.liveStoreDirectory(settings.storage()));
+        GroupStore.LoadedState content;
         try {
-            content = store.open(checkpoints.newestDirectory());
+            content = store.open(snapshotStorage.newestDirectory());
         } catch (CorruptStoreException e) {
             throw new IOException(
                     "snapshot '" + origin + "' is unusable: " + e.getMessage() + ". " + DataLayout.SNAPSHOT_REMEDY
-                            + ". " + NodeFaults.remedyForABug(settings.storage()),
+                            + ". " + NodeFaults.recoveryAdvice(settings.storage()),
                     e);
         }
-        SnapshotInfo newest = checkpoints.getLatestSnapshot();
+        SnapshotInfo newest = snapshotStorage.getLatestSnapshot();
         TermIndex expected = newest == null ? TermIndex.INITIAL_VALUE : newest.getTermIndex();
-        AppliedState state = new AppliedState(content.groups(), expected.getTerm(), 0);
+        AppliedState state = new AppliedState(content.view(), expected.getTerm(), 0);
         if (state.index() != expected.getIndex()) {
             throw new IOException(
                     "snapshot '" + origin + "' holds index " + state.index() + ". " + DataLayout.SNAPSHOT_REMEDY);
         }
-        checkpoints.loaded(Checkpoints.Size.of(state.view()));
-        logBytesOfUpdate = 0;
-        logBytesOfSnapshot = 0;
-        rulesOfSnapshot = state.view().rules().version();
+        snapshotStorage.onSnapshotLoaded(SnapshotStorage.Size.of(state.view()));
+        logBytesAtUpdate = 0;
+        logBytesAtSnapshot = 0;
+        rulesVersionAtSnapshot = state.view().rules().version();
         hasFailed = false;
         return state;
     }
@@ -114,20 +114,20 @@ public final class SnapshotWriter {
      * Returns whether a snapshot is due, because the log has grown enough or the rules have changed. A node that
      * restarts without a quorum serves its snapshot, which should therefore contain the current access rules.
      */
-    boolean isDue() {
-        AppliedState state = latest.get();
-        return state.index() - checkpoints.newestIndex() >= settings.snapshotEntries()
+    boolean isSnapshotDue() {
+        AppliedState state = latestState.get();
+        return state.index() - snapshotStorage.newestIndex() >= settings.snapshotEntries()
                 || logBytesSinceSnapshot() >= settings.snapshotLogBytes()
-                || state.view().rules().version() != rulesOfSnapshot;
+                || state.view().rules().version() != rulesVersionAtSnapshot;
     }
 
-    boolean hasFailed() {
+    boolean hasLastSnapshotFailed() {
         return hasFailed;
     }
 
     /** Returns the size of the log entries applied since the newest snapshot, which a restart would have to replay. */
     public long logBytesSinceSnapshot() {
-        return Math.max(0, latest.get().logBytes() - logBytesOfSnapshot);
+        return Math.max(0, latestState.get().logBytes() - logBytesAtSnapshot);
     }
 
     /**
@@ -137,17 +137,17 @@ public final class SnapshotWriter {
     public long write() throws IOException {
         lock.lock();
         try {
-            AppliedState state = latest.get();
+            AppliedState state = latestState.get();
             // Set even if the snapshot fails, to avoid retrying every second on a full disk.
-            rulesOfSnapshot = state.view().rules().version();
-            if (isPaused()) {
+            rulesVersionAtSnapshot = state.view().rules().version();
+            if (isInstallingSnapshot()) {
                 throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
             }
-            if (state.index() > checkpoints.newestIndex()) {
+            if (state.index() > snapshotStorage.newestIndex()) {
                 addSnapshot(state);
             }
             hasFailed = false;
-            return checkpoints.newestIndex();
+            return snapshotStorage.newestIndex();
         } catch (IOException | RuntimeException | Error e) {
             if (!hasFailed && !store.isClosed()) {
                 logger.error("cannot take a snapshot; the log grows until one succeeds", e);
@@ -163,21 +163,21 @@ public final class SnapshotWriter {
         if (store.isClosed()) {
             throw new IOException("this node is stopping");
         }
-        long begun = System.nanoTime();
-        follow(state);
-        requireRoom();
-        checkpoints.add(
+        long startNanos = System.nanoTime();
+        writeToStore(state);
+        requireDiskSpace();
+        snapshotStorage.add(
                 state.termIndex(),
-                Checkpoints.Size.of(state.view()),
+                SnapshotStorage.Size.of(state.view()),
                 target -> store.checkpoint(state.view(), state.term(), target));
         logger.atInfo()
                 .addKeyValue("index", state.index())
-                .addKeyValue("log_bytes", state.logBytes() - logBytesOfSnapshot)
-                .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun))
+                .addKeyValue("log_bytes", state.logBytes() - logBytesAtSnapshot)
+                .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
                 .log("took a snapshot");
-        logBytesOfSnapshot = state.logBytes();
+        logBytesAtSnapshot = state.logBytes();
         try {
-            checkpoints.deleteOld();
+            snapshotStorage.deleteOldSnapshots();
         } catch (IOException e) {
             logger.warn("cannot delete an old snapshot: {}", e.toString());
         }
@@ -189,7 +189,7 @@ public final class SnapshotWriter {
             return;
         }
         try {
-            follow(latest.get());
+            writeToStore(latestState.get());
         } catch (IOException e) {
             logger.warn("cannot write the store, and will try again: {}", e.getMessage());
         } finally {
@@ -199,7 +199,7 @@ public final class SnapshotWriter {
 
     /** Returns whether the store lags so far behind the applied state that it should be updated ahead of schedule. */
     boolean isStoreBehind() {
-        return storeLag() > STORE_LAG_BYTES_MAX;
+        return storeLagBytes() > STORE_LAG_BYTES_MAX;
     }
 
     /**
@@ -207,34 +207,34 @@ public final class SnapshotWriter {
      * fast pushes from filling the heap.
      */
     public void limitStoreLag() {
-        if (storeLag() > WAITING_LAG_BYTES) {
-            isAwaited = true;
+        if (storeLagBytes() > BLOCKING_LAG_BYTES) {
+            isApplyBlocked = true;
             try {
-                locked(() -> {
-                    if (storeLag() > WAITING_LAG_BYTES) {
+                runLocked(() -> {
+                    if (storeLagBytes() > BLOCKING_LAG_BYTES) {
                         updateStore();
                     }
                 });
             } finally {
-                isAwaited = false;
+                isApplyBlocked = false;
             }
         }
     }
 
     /** Returns the store's directory while the apply thread is blocked on the store, or empty otherwise. */
-    public Optional<Path> awaitedStore() {
-        return isAwaited ? Optional.of(DataLayout.live(settings.storage())) : Optional.empty();
+    public Optional<Path> stalledStoreDirectory() {
+        return isApplyBlocked ? Optional.of(DataLayout.liveStoreDirectory(settings.storage())) : Optional.empty();
     }
 
-    private long storeLag() {
-        return latest.get().logBytes() - logBytesOfUpdate;
+    private long storeLagBytes() {
+        return latestState.get().logBytes() - logBytesAtUpdate;
     }
 
-    private void follow(AppliedState state) throws IOException {
-        logBytesOfUpdate = state.logBytes();
+    private void writeToStore(AppliedState state) throws IOException {
+        logBytesAtUpdate = state.logBytes();
         if (store.isBehind(state.view())) {
-            requireRoom();
-            store.follow(state.view());
+            requireDiskSpace();
+            store.writeChanges(state.view());
         }
     }
 
@@ -242,36 +242,36 @@ public final class SnapshotWriter {
      * Fails early if the disk lacks space for the store's unwritten data. A failed RocksDB write forces a database
      * rebuild, whereas a skipped snapshot only lets the log grow.
      */
-    private void requireRoom() throws IOException {
+    private void requireDiskSpace() throws IOException {
         // The log and the snapshots may be on a separate disk.
-        long free = Math.min(
+        long freeBytes = Math.min(
                 Files.getFileStore(settings.storage()).getUsableSpace(),
-                Files.getFileStore(DataLayout.raft(settings.storage())).getUsableSpace());
-        if (free < store.unwrittenBytes() + SPARE_BYTES) {
-            throw new IOException("there is not enough disk space for a snapshot, " + ByteCount.text(free)
+                Files.getFileStore(DataLayout.raftDirectory(settings.storage())).getUsableSpace());
+        if (freeBytes < store.unflushedBytes() + HEADROOM_BYTES) {
+            throw new IOException("there is not enough disk space for a snapshot, " + ByteCount.format(freeBytes)
                     + " are free; free some space");
         }
     }
 
     /** Returns the size of the store, which may be a few seconds out of date. */
     public long storeBytes() {
-        return store.bytes();
+        return store.sizeBytes();
     }
 
-    boolean isPaused() {
-        return isPaused.getAsBoolean();
+    boolean isInstallingSnapshot() {
+        return isInstallingSnapshot.getAsBoolean();
     }
 
     /** Waits for any snapshot or store update in progress to finish. */
     public void awaitIdle() {
-        locked(() -> {});
+        runLocked(() -> {});
     }
 
     public void close() {
-        locked(store::close);
+        runLocked(store::close);
     }
 
-    private void locked(Runnable action) {
+    private void runLocked(Runnable action) {
         lock.lock();
         try {
             action.run();

@@ -49,50 +49,50 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class AppendReplyInterceptor implements ServerInterceptor {
-    private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
+    private static final Executor RECHECK_EXECUTOR = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
     private static final long NO_INDEX = -1;
     /**
      * The maximum number of requests that can be in flight when the first request is rejected; see
      * {@link RatisProperties}.
      */
-    private static final int UNDER_WAY_MAX = 8;
+    private static final int IN_FLIGHT_MAX = 8;
 
-    private static final long ARRIVING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RECENT_ENTRIES_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Log log;
+    private final LogIndexes log;
     /** The {@link System#nanoTime} at which log entries last arrived from the leader. */
-    private final AtomicLong lastEntriesNanos = new AtomicLong(System.nanoTime() - ARRIVING_NANOS);
+    private final AtomicLong lastEntriesNanos = new AtomicLong(System.nanoTime() - RECENT_ENTRIES_NANOS);
 
     /** Provides the commit index and flush index of the local Raft log. */
-    public interface Log {
+    public interface LogIndexes {
         /** Returns the last log index that this node knows to be committed. */
-        long committed();
+        long commitIndex();
 
         /** Returns the last log index that is on the local disk. */
-        long flushed();
+        long flushIndex();
     }
 
-    AppendReplyInterceptor(Log log) {
+    AppendReplyInterceptor(LogIndexes log) {
         this.log = log;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Responses<Q, A> responses = new Responses<>(call);
+        ResponseStream<Q, A> responses = new ResponseStream<>(call);
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(
                 next.startCall(responses, headers)) {
             @Override
             @SuppressWarnings("unchecked") // converts one AppendEntriesRequestProto into another
-            public void onMessage(Q sent) {
-                Q message = sent instanceof AppendEntriesRequestProto request ? (Q) withSafeCommit(request) : sent;
+            public void onMessage(Q original) {
+                Q message = original instanceof AppendEntriesRequestProto request ? (Q) capCommitIndex(request) : original;
                 if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() > 0) {
                     lastEntriesNanos.set(System.nanoTime());
-                    responses.expect(request);
-                    super.onMessage((Q) withoutCommitted(request, log.committed()));
+                    responses.recordRequest(request);
+                    super.onMessage((Q) stripCommittedEntries(request, log.commitIndex()));
                 } else {
                     if (message instanceof AppendEntriesRequestProto heartbeat && heartbeat.hasPreviousLog()) {
-                        responses.expectHeartbeat(heartbeat);
+                        responses.recordHeartbeat(heartbeat);
                     }
                     super.onMessage(message);
                 }
@@ -100,14 +100,14 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
         };
     }
 
-    private static AppendEntriesRequestProto withSafeCommit(AppendEntriesRequestProto request) {
+    private static AppendEntriesRequestProto capCommitIndex(AppendEntriesRequestProto request) {
         if (request.hasPreviousLog()) {
             return request;
         }
         int count = request.getEntriesCount();
-        long compared = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
+        long lastMatchedIndex = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
         return request.toBuilder()
-                .setLeaderCommit(Math.min(request.getLeaderCommit(), compared))
+                .setLeaderCommit(Math.min(request.getLeaderCommit(), lastMatchedIndex))
                 .build();
     }
 
@@ -115,16 +115,16 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
      * Strips the entries up to the commit index from a request. Returns the request unchanged if none or all of its
      * entries are committed.
      */
-    static AppendEntriesRequestProto withoutCommitted(AppendEntriesRequestProto request, long committed) {
+    static AppendEntriesRequestProto stripCommittedEntries(AppendEntriesRequestProto request, long commitIndex) {
         List<LogEntryProto> entries = request.getEntriesList();
-        long known = committed - entries.get(0).getIndex() + 1;
-        if (known <= 0 || known >= entries.size()) {
+        long committedCount = commitIndex - entries.get(0).getIndex() + 1;
+        if (committedCount <= 0 || committedCount >= entries.size()) {
             return request;
         }
-        LogEntryProto previous = entries.get((int) known - 1);
+        LogEntryProto previous = entries.get((int) committedCount - 1);
         return request.toBuilder()
                 .clearEntries()
-                .addAllEntries(entries.subList((int) known, entries.size()))
+                .addAllEntries(entries.subList((int) committedCount, entries.size()))
                 .setPreviousLog(
                         TermIndexProto.newBuilder().setTerm(previous.getTerm()).setIndex(previous.getIndex()))
                 .build();
@@ -135,14 +135,14 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
      *
      * @param isCommitted true if all entries were already committed locally when the request arrived
      */
-    private record Range(long first, long last, boolean isCommitted) {}
+    private record EntryRange(long first, long last, boolean isCommitted) {}
 
     /**
      * Corrects and delays the responses on one request stream. Ratis responds in order to requests that carry entries.
      */
-    private final class Responses<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
+    private final class ResponseStream<Q, A> extends ForwardingServerCall.SimpleForwardingServerCall<Q, A> {
         @GuardedBy("this")
-        private final Deque<Range> unanswered = new ArrayDeque<>();
+        private final Deque<EntryRange> pendingRequests = new ArrayDeque<>();
 
         /** The previous log index of each pending heartbeat, by call ID. Ratis responds to heartbeats in any order. */
         @GuardedBy("this")
@@ -150,28 +150,28 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
 
         /** The responses that acknowledge entries not yet on disk, and the responses queued behind them. */
         @GuardedBy("this")
-        private final Deque<A> held = new ArrayDeque<>();
+        private final Deque<A> pendingResponses = new ArrayDeque<>();
 
         @GuardedBy("this")
-        private @Nullable Runnable end;
+        private @Nullable Runnable pendingClose;
 
         /** The log index that this node has requested from the leader but not yet received. */
         @GuardedBy("this")
-        private long missing = NO_INDEX;
+        private long missingIndex = NO_INDEX;
 
         @GuardedBy("this")
-        private int refusedBehindIt;
+        private int suppressedRejections;
 
-        Responses(ServerCall<Q, A> call) {
+        ResponseStream(ServerCall<Q, A> call) {
             super(call);
         }
 
-        synchronized void expect(AppendEntriesRequestProto request) {
+        synchronized void recordRequest(AppendEntriesRequestProto request) {
             long last = request.getEntries(request.getEntriesCount() - 1).getIndex();
-            unanswered.add(new Range(request.getEntries(0).getIndex(), last, last <= log.committed()));
+            pendingRequests.add(new EntryRange(request.getEntries(0).getIndex(), last, last <= log.commitIndex()));
         }
 
-        synchronized void expectHeartbeat(AppendEntriesRequestProto heartbeat) {
+        synchronized void recordHeartbeat(AppendEntriesRequestProto heartbeat) {
             heartbeats.put(
                     heartbeat.getServerRequest().getCallId(),
                     heartbeat.getPreviousLog().getIndex());
@@ -180,8 +180,8 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
         @Override
         @SuppressWarnings("unchecked") // converts one AppendEntriesReplyProto into another
         public synchronized void sendMessage(A message) {
-            held.add(message instanceof AppendEntriesReplyProto reply ? (A) corrected(reply) : message);
-            sendWhatIsTrue();
+            pendingResponses.add(message instanceof AppendEntriesReplyProto reply ? (A) correctReply(reply) : message);
+            sendReadyResponses();
         }
 
         /**
@@ -190,75 +190,75 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
          */
         @Override
         public synchronized void close(Status status, Metadata trailers) {
-            if (status.isOk() && !held.isEmpty()) {
-                end = () -> super.close(status, trailers);
+            if (status.isOk() && !pendingResponses.isEmpty()) {
+                pendingClose = () -> super.close(status, trailers);
             } else {
-                held.clear();
+                pendingResponses.clear();
                 super.close(status, trailers);
             }
         }
 
-        private synchronized void sendWhatIsTrue() {
-            while (!held.isEmpty() && isTrue(held.element())) {
-                super.sendMessage(held.remove());
+        private synchronized void sendReadyResponses() {
+            while (!pendingResponses.isEmpty() && isReadyToSend(pendingResponses.element())) {
+                super.sendMessage(pendingResponses.remove());
             }
-            if (!held.isEmpty()) {
+            if (!pendingResponses.isEmpty()) {
                 if (isCancelled()) {
-                    held.clear();
+                    pendingResponses.clear();
                 } else {
-                    SOON.execute(this::sendWhatIsTrue);
+                    RECHECK_EXECUTOR.execute(this::sendReadyResponses);
                 }
-            } else if (end != null) {
-                end.run();
-                end = null;
+            } else if (pendingClose != null) {
+                pendingClose.run();
+                pendingClose = null;
             }
         }
 
-        private boolean isTrue(A message) {
+        private boolean isReadyToSend(A message) {
             return !(message instanceof AppendEntriesReplyProto reply)
                     || reply.getResult() != AppendResult.SUCCESS
-                    || reply.getMatchIndex() <= log.flushed();
+                    || reply.getMatchIndex() <= log.flushIndex();
         }
 
         @GuardedBy("this")
-        private AppendEntriesReplyProto corrected(AppendEntriesReplyProto reply) {
-            boolean isRefused = reply.getResult() == AppendResult.INCONSISTENCY;
+        private AppendEntriesReplyProto correctReply(AppendEntriesReplyProto reply) {
+            boolean isRejected = reply.getResult() == AppendResult.INCONSISTENCY;
             if (reply.getIsHearbeat()) {
-                return correctedHeartbeat(reply, isRefused);
+                return correctHeartbeatReply(reply, isRejected);
             }
-            Optional<Range> request = Optional.ofNullable(unanswered.poll());
-            if (!isRefused) {
-                missing = NO_INDEX;
+            Optional<EntryRange> request = Optional.ofNullable(pendingRequests.poll());
+            if (!isRejected) {
+                missingIndex = NO_INDEX;
                 return reply;
             }
-            if (request.filter(Range::isCommitted).isPresent()) {
-                return success(reply, request.get().last);
+            if (request.filter(EntryRange::isCommitted).isPresent()) {
+                return toSuccessReply(reply, request.get().last);
             }
-            if (missing != NO_INDEX
-                    && refusedBehindIt < UNDER_WAY_MAX
-                    && request.filter(each -> each.first > missing).isPresent()) {
-                refusedBehindIt++;
-                return success(reply, NO_INDEX);
+            if (missingIndex != NO_INDEX
+                    && suppressedRejections < IN_FLIGHT_MAX
+                    && request.filter(each -> each.first > missingIndex).isPresent()) {
+                suppressedRejections++;
+                return toSuccessReply(reply, NO_INDEX);
             }
-            missing = reply.getNextIndex();
-            refusedBehindIt = 0;
+            missingIndex = reply.getNextIndex();
+            suppressedRejections = 0;
             return reply;
         }
 
         @GuardedBy("this")
-        private AppendEntriesReplyProto correctedHeartbeat(AppendEntriesReplyProto reply, boolean isRefused) {
-            Long previous = heartbeats.remove(reply.getServerReply().getCallId());
-            if (isRefused) {
-                boolean entriesArrive = System.nanoTime() - lastEntriesNanos.get() < ARRIVING_NANOS;
-                return entriesArrive ? success(reply, NO_INDEX) : reply;
+        private AppendEntriesReplyProto correctHeartbeatReply(AppendEntriesReplyProto reply, boolean isRejected) {
+            Long previousIndex = heartbeats.remove(reply.getServerReply().getCallId());
+            if (isRejected) {
+                boolean isReceivingEntries = System.nanoTime() - lastEntriesNanos.get() < RECENT_ENTRIES_NANOS;
+                return isReceivingEntries ? toSuccessReply(reply, NO_INDEX) : reply;
             }
-            return reply.getResult() == AppendResult.SUCCESS && previous != null && previous <= log.flushed()
-                    ? success(reply, previous)
+            return reply.getResult() == AppendResult.SUCCESS && previousIndex != null && previousIndex <= log.flushIndex()
+                    ? toSuccessReply(reply, previousIndex)
                     : reply;
         }
 
         /** Converts a reply into a successful reply that acknowledges the entries up to {@code matchIndex}. */
-        private AppendEntriesReplyProto success(AppendEntriesReplyProto reply, long matchIndex) {
+        private AppendEntriesReplyProto toSuccessReply(AppendEntriesReplyProto reply, long matchIndex) {
             return reply.toBuilder()
                     .setResult(AppendResult.SUCCESS)
                     .setMatchIndex(matchIndex)

@@ -32,12 +32,12 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class BoundedAppenders implements RpcType {
     /** The maximum size of an AppendEntries request. A request with a single entry may be larger. */
-    static final int BYTES_MAX = 128 << 10;
+    static final int REQUEST_BYTES_MAX = 128 << 10;
 
     private static final long STOP_MILLIS_MAX = 200;
 
     /** Selects this transport in the given Ratis server properties, and returns the properties. */
-    public static RaftProperties limitedIn(RaftProperties properties) {
+    public static RaftProperties install(RaftProperties properties) {
         RaftConfigKeys.Rpc.setType(properties, new BoundedAppenders());
         return properties;
     }
@@ -52,11 +52,11 @@ public final class BoundedAppenders implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-                FollowerLogLossDetector lost = new FollowerLogLossDetector(follower);
-                LogAppender sender = new GrpcLogAppender(server, state, follower) {
+                FollowerLogLossDetector lossDetector = new FollowerLogLossDetector(follower);
+                LogAppender appender = new GrpcLogAppender(server, state, follower) {
                     @Override
                     protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-                        lost.rejected(replyNextIndex);
+                        lossDetector.recordRejection(replyNextIndex);
                         return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
                     }
 
@@ -69,17 +69,17 @@ public final class BoundedAppenders implements RpcType {
                 };
                 PrivateField.set(
                         LogAppenderBase.class,
-                        sender,
+                        appender,
                         "buffer",
-                        new Buffer(server.getRaftServer().getProperties()));
-                return sender;
+                        new RequestBuffer(server.getRaftServer().getProperties()));
+                return appender;
             }
         };
     }
 
     /** Collects the entries for one AppendEntries request, up to the request size limit. */
-    static final class Buffer extends DataQueue<EntryWithData> {
-        Buffer(RaftProperties properties) {
+    static final class RequestBuffer extends DataQueue<EntryWithData> {
+        RequestBuffer(RaftProperties properties) {
             super(
                     "entries of a request",
                     RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties),
@@ -89,7 +89,7 @@ public final class BoundedAppenders implements RpcType {
 
         @Override
         public boolean offer(EntryWithData entry) {
-            return (isEmpty() || getNumBytes() + entry.getSerializedSize() <= BYTES_MAX) && super.offer(entry);
+            return (isEmpty() || getNumBytes() + entry.getSerializedSize() <= REQUEST_BYTES_MAX) && super.offer(entry);
         }
     }
 }

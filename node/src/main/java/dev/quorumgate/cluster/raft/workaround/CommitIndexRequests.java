@@ -25,7 +25,7 @@ public final class CommitIndexRequests {
      *
      * @param index the log index that this node is waiting for
      */
-    public void ask(long index) {
+    public void requestIfNeeded(long index) {
         if (division.flushedIndex() < index || division.commitIndex() >= index) {
             return;
         }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * before each snapshot.
  */
 public final class ConfigurationCopy {
-    public static final String NAME = "members.conf";
+    public static final String FILE_NAME = "members.conf";
 
     private static final Logger logger = LoggerFactory.getLogger(ConfigurationCopy.class);
 
@@ -33,8 +33,8 @@ public final class ConfigurationCopy {
     @GuardedBy("this")
     private @Nullable LogEntryProto saved;
 
-    public ConfigurationCopy(Path group) {
-        this.file = DataLayout.current(group).resolve(NAME);
+    public ConfigurationCopy(Path groupDirectory) {
+        this.file = DataLayout.logDirectory(groupDirectory).resolve(FILE_NAME);
         this.saved = read();
     }
 
@@ -50,7 +50,7 @@ public final class ConfigurationCopy {
      * Copies a configuration that Ratis has just tried to write. Each new leader appends the unchanged membership
      * again; deferring that copy until the next snapshot saves two fsyncs per failover.
      */
-    public synchronized void changed(LogEntryProto configuration) {
+    public synchronized void onConfigurationChanged(LogEntryProto configuration) {
         latest = configuration;
         if (saved != null && saved.getConfigurationEntry().equals(configuration.getConfigurationEntry())) {
             return;

@@ -29,29 +29,29 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionMonitor {
     private static final Logger logger = LoggerFactory.getLogger(ConnectionMonitor.class);
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    private final Supplier<Map<Member, Boolean>> others;
-    private final Function<Member, CompletableFuture<Boolean>> connects;
-    private final Consumer<NodeId> renew;
+    private final Supplier<Map<Member, Boolean>> contactLostByPeer;
+    private final Function<Member, CompletableFuture<Boolean>> canConnect;
+    private final Consumer<NodeId> reconnect;
     private final LongSupplier nanoTime;
-    private final Executor thread;
-    private final Map<NodeId, Suspect> suspects = new HashMap<>();
+    private final Executor executor;
+    private final Map<NodeId, ProbeState> probeStates = new HashMap<>();
 
     /** The probe state of a member that is unresponsive or was unreachable. */
-    private static final class Suspect {
-        boolean isBeingChecked;
-        boolean wasOutOfReach;
-        long nextCheckNanos;
+    private static final class ProbeState {
+        boolean isProbing;
+        boolean wasUnreachable;
+        long nextProbeNanos;
         /** The time at which the member became unresponsive or was last reconnected. */
         long sinceNanos;
         /** How long a reachable member may stay unresponsive before its connections are replaced. */
         Duration timeout = FIRST_TIMEOUT;
 
-        Suspect(long now) {
-            nextCheckNanos = now;
+        ProbeState(long now) {
+            nextProbeNanos = now;
             sinceNanos = now;
         }
     }
@@ -59,22 +59,22 @@ public final class ConnectionMonitor {
     /**
      * Creates the monitor.
      *
-     * @param others maps each other member to true if Ratis has lost contact with the member
-     * @param connects tests whether a member's port accepts connections; may complete on any thread
-     * @param renew replaces the Ratis connections to a member
-     * @param thread the single-threaded executor that owns the monitor's state
+     * @param contactLostByPeer maps each other member to true if Ratis has lost contact with the member
+     * @param canConnect tests whether a member's port accepts connections; may complete on any thread
+     * @param reconnect replaces the Ratis connections to a member
+     * @param executor the single-threaded executor that owns the monitor's state
      */
     public ConnectionMonitor(
-            Supplier<Map<Member, Boolean>> others,
-            Function<Member, CompletableFuture<Boolean>> connects,
-            Consumer<NodeId> renew,
+            Supplier<Map<Member, Boolean>> contactLostByPeer,
+            Function<Member, CompletableFuture<Boolean>> canConnect,
+            Consumer<NodeId> reconnect,
             LongSupplier nanoTime,
-            Executor thread) {
-        this.others = others;
-        this.connects = connects;
-        this.renew = renew;
+            Executor executor) {
+        this.contactLostByPeer = contactLostByPeer;
+        this.canConnect = canConnect;
+        this.reconnect = reconnect;
         this.nanoTime = nanoTime;
-        this.thread = thread;
+        this.executor = executor;
     }
 
     /**
@@ -82,63 +82,63 @@ public final class ConnectionMonitor {
      * unreachable.
      */
     public long periodMillis() {
-        return suspects.isEmpty() ? PAUSE.toMillis() : PAUSE.toMillis() / 4;
+        return probeStates.isEmpty() ? PROBE_INTERVAL.toMillis() : PROBE_INTERVAL.toMillis() / 4;
     }
 
     /** Probes the unresponsive members whose next probe is due. Must run on the monitor's executor. */
     public void check() {
-        Map<Member, Boolean> contactLost = others.get();
-contactLost.forEach(this::check);
+        Map<Member, Boolean> contactLost = contactLostByPeer.get();
+contactLost.forEach(this::checkMember);
 Set<NodeId> members = contactLost.keySet().stream().map(Member::id).collect(Collectors.toSet());
-        suspects.keySet().retainAll(members);
+        probeStates.keySet().retainAll(members);
     }
 
-    private void check(Member member, boolean isSilent) {
+    private void checkMember(Member member, boolean isUnresponsive) {
         long now = nanoTime.getAsLong();
-        Suspect suspect = suspects.get(member.id());
-        if (suspect == null && isSilent) {
-            suspect = new Suspect(now);
-            suspects.put(member.id(), suspect);
+        ProbeState state = probeStates.get(member.id());
+        if (state == null && isUnresponsive) {
+            state = new ProbeState(now);
+            probeStates.put(member.id(), state);
         }
-        if (suspect == null || suspect.isBeingChecked) {
+        if (state == null || state.isProbing) {
             return;
         }
-        if (!isSilent && !suspect.wasOutOfReach) {
-            suspects.remove(member.id());
-        } else if (now - suspect.nextCheckNanos >= 0) {
-            probe(member, suspect);
+        if (!isUnresponsive && !state.wasUnreachable) {
+            probeStates.remove(member.id());
+        } else if (now - state.nextProbeNanos >= 0) {
+            probe(member, state);
         }
     }
 
-    private void probe(Member member, Suspect suspect) {
-        suspect.isBeingChecked = true;
+    private void probe(Member member, ProbeState state) {
+        state.isProbing = true;
         Futures.whenDone(
-                connects.apply(member),
-                (works, failure) -> thread.execute(() -> checked(member.id(), suspect, Boolean.TRUE.equals(works))));
+                canConnect.apply(member),
+                (isReachable, failure) -> executor.execute(() -> onProbeResult(member.id(), state, Boolean.TRUE.equals(isReachable))));
     }
 
-    private void checked(NodeId id, Suspect suspect, boolean works) {
+    private void onProbeResult(NodeId id, ProbeState state, boolean isReachable) {
         long now = nanoTime.getAsLong();
-        suspect.isBeingChecked = false;
-        if (!works) {
-            suspect.wasOutOfReach = true;
+        state.isProbing = false;
+        if (!isReachable) {
+            state.wasUnreachable = true;
             return;
         }
-        suspect.nextCheckNanos = now + PAUSE.toNanos();
-        boolean isTooSilent = now - suspect.sinceNanos >= suspect.timeout.toNanos();
-        if (suspect.wasOutOfReach || isTooSilent) {
+        state.nextProbeNanos = now + PROBE_INTERVAL.toNanos();
+        boolean hasTimedOut = now - state.sinceNanos >= state.timeout.toNanos();
+        if (state.wasUnreachable || hasTimedOut) {
             logger.info(
-                    suspect.wasOutOfReach
+                    state.wasUnreachable
                             ? "{} can be reached again; reconnecting"
                             : "{} can be reached, but does not respond; reconnecting",
                     id.name());
-            if (!suspect.wasOutOfReach && suspect.timeout.compareTo(TIMEOUT_MAX) < 0) {
-                suspect.timeout =
-                        suspect.timeout.multipliedBy(2); // the member may be shut down, and each attempt would wait
+            if (!state.wasUnreachable && state.timeout.compareTo(TIMEOUT_MAX) < 0) {
+                state.timeout =
+                        state.timeout.multipliedBy(2); // the member may be shut down, and each attempt would wait
             }
-            suspect.wasOutOfReach = false;
-            suspect.sinceNanos = now;
-            renew.accept(id);
+            state.wasUnreachable = false;
+            state.sinceNanos = now;
+            reconnect.accept(id);
         }
     }
 }

@@ -13,10 +13,10 @@ public final class FlushIndexCorrector {
     private static final long NONE = Long.MAX_VALUE;
 
     @GuardedBy("this")
-    private long first = NONE;
+    private long firstTruncatedIndex = NONE;
 
     @GuardedBy("this")
-    private int pending;
+    private int pendingTruncations;
 
     /**
      * Records that Ratis has truncated its log cache, starting at {@code index}.
@@ -24,29 +24,29 @@ public final class FlushIndexCorrector {
      * @return a future whose {@code get} the Ratis log writer calls after truncating the files, right before it lowers
      *     the flush index
      */
-    public synchronized CompletableFuture<Void> dropFrom(long index) {
-        first = Math.min(first, index);
-        pending++;
+    public synchronized CompletableFuture<Void> onCacheTruncated(long index) {
+        firstTruncatedIndex = Math.min(firstTruncatedIndex, index);
+        pendingTruncations++;
         return new CompletableFuture<>() {
             @Override
             public @Nullable Void get() {
-                droppedOnDisk();
+                onDiskTruncated();
                 return null;
             }
         };
     }
 
-    private synchronized void droppedOnDisk() {
-        pending = Math.max(0, pending - 1);
+    private synchronized void onDiskTruncated() {
+        pendingTruncations = Math.max(0, pendingTruncations - 1);
     }
 
     /**
      * Records that the Ratis log writer has moved on to later entries, which ends the correction unless a truncation is
      * pending.
      */
-    public synchronized void flush() {
-        if (pending == 0) {
-            first = NONE;
+    public synchronized void onFlush() {
+        if (pendingTruncations == 0) {
+            firstTruncatedIndex = NONE;
         }
     }
 
@@ -54,13 +54,13 @@ public final class FlushIndexCorrector {
      * Clears all pending truncations after a snapshot has replaced the log, which leaves the log writer without pending
      * work.
      */
-    public synchronized void forget() {
-        pending = 0;
-        first = NONE;
+    public synchronized void reset() {
+        pendingTruncations = 0;
+        firstTruncatedIndex = NONE;
     }
 
     /** Returns the index of the last log entry that is guaranteed to be on disk. */
-    public synchronized long onDisk(long flushIndex) {
-        return Math.min(flushIndex, first - 1);
+    public synchronized long durableIndex(long flushIndex) {
+        return Math.min(flushIndex, firstTruncatedIndex - 1);
     }
 }

@@ -18,12 +18,12 @@ final class FollowerLogLossDetector {
      * The number of rejections that indicates log loss. Fewer rejections may be stale responses that an acknowledgment
      * has overtaken.
      */
-    private static final int REJECTIONS = 8;
+    private static final int REJECTION_THRESHOLD = 8;
 
     private static final Logger logger = LoggerFactory.getLogger(FollowerLogLossDetector.class);
 
     private final FollowerInfo follower;
-    private long doubtedIndex = RaftLog.INVALID_LOG_INDEX;
+    private long suspectMatchIndex = RaftLog.INVALID_LOG_INDEX;
     private int rejections;
 
     FollowerLogLossDetector(FollowerInfo follower) {
@@ -31,19 +31,19 @@ final class FollowerLogLossDetector {
     }
 
     /** Records a rejected append in which the follower requests the log starting at {@code nextIndex}. */
-    synchronized void rejected(long nextIndex) {
+    synchronized void recordRejection(long nextIndex) {
         long matchIndex = follower.getMatchIndex();
         if (nextIndex > matchIndex) {
             return;
         }
-        rejections = matchIndex == doubtedIndex ? rejections + 1 : 1;
-        doubtedIndex = matchIndex;
-        if (rejections >= REJECTIONS) {
+        rejections = matchIndex == suspectMatchIndex ? rejections + 1 : 1;
+        suspectMatchIndex = matchIndex;
+        if (rejections >= REJECTION_THRESHOLD) {
             rejections = 0;
             logger.warn(
                     "{} lacks log entries that it has acknowledged; sending them again",
                     NodeId.of(follower.getId().toString()).name());
-            ((RaftLogIndex) PrivateField.of(follower, "matchIndex"))
+            ((RaftLogIndex) PrivateField.get(follower, "matchIndex"))
                     .setUnconditionally(RaftLog.INVALID_LOG_INDEX, change -> {});
         }
     }

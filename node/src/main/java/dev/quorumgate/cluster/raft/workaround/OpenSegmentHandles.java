@@ -24,29 +24,29 @@ public final class OpenSegmentHandles {
      */
     private static final int FILES_MAX = 64;
 
-    private final List<FileChannel> held;
+    private final List<FileChannel> channels;
 
-    private OpenSegmentHandles(List<FileChannel> held) {
-        this.held = held;
+    private OpenSegmentHandles(List<FileChannel> channels) {
+        this.channels = channels;
     }
 
     /** Opens the oldest log segments in a directory. Failures are ignored, because they only make deletion slower. */
-    public static OpenSegmentHandles in(Path directory) {
-        List<FileChannel> held = new ArrayList<>();
+    public static OpenSegmentHandles open(Path directory) {
+        List<FileChannel> channels = new ArrayList<>();
         try {
-            List<LogSegmentFile> all = LogSegmentFile.in(directory);
-            for (LogSegmentFile segment : all.subList(0, Math.min(all.size(), FILES_MAX))) {
-                held.add(FileChannel.open(segment.path()));
+            List<LogSegmentFile> segments = LogSegmentFile.list(directory);
+            for (LogSegmentFile segment : segments.subList(0, Math.min(segments.size(), FILES_MAX))) {
+                channels.add(FileChannel.open(segment.path()));
             }
         } catch (IOException | UncheckedIOException e) {
             logger.debug("cannot open the Raft log files: {}", e.toString()); // Ratis may have just renamed a segment
         }
-        return new OpenSegmentHandles(held);
+        return new OpenSegmentHandles(channels);
     }
 
     /** Closes the segment files, which frees the disk space of deleted segments. */
     public void release() {
-        for (FileChannel file : held) {
+        for (FileChannel file : channels) {
             try {
                 file.close();
             } catch (IOException e) {

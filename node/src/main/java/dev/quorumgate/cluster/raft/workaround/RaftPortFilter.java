@@ -18,22 +18,22 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * other members, and installs {@link AppendReplyInterceptor}.
  */
 public final class RaftPortFilter {
-    private static final String REPLICATION = "ratis.grpc.RaftServerProtocolService/";
+    private static final String REPLICATION_SERVICE = "ratis.grpc.RaftServerProtocolService/";
 
     private final NodeId self;
     private final Optional<RatisTls> tls;
-    private final AppendReplyInterceptor.Log log;
-    private final BooleanSupplier waitsForItsVote;
+    private final AppendReplyInterceptor.LogIndexes log;
+    private final BooleanSupplier isVoteWriteBlocked;
 
     /**
      * Creates the filter.
      *
      * @param tls the mutual TLS setup, or empty for plaintext
-     * @param waitsForItsVote true while the server is blocked because its {@link VoteFile} cannot be written
+     * @param isVoteWriteBlocked true while the server is blocked because its {@link VoteFile} cannot be written
      */
     public RaftPortFilter(
-            NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.Log log, BooleanSupplier waitsForItsVote) {
-        this.waitsForItsVote = waitsForItsVote;
+            NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.LogIndexes log, BooleanSupplier isVoteWriteBlocked) {
+        this.isVoteWriteBlocked = isVoteWriteBlocked;
         this.self = self;
         this.tls = tls;
         this.log = log;
@@ -42,41 +42,41 @@ public final class RaftPortFilter {
     /**
      * Builds the Ratis server parameters that install TLS and all interceptors.
      *
-     * @param isAside true while this node is fenced, and may only receive log entries and snapshots
+     * @param isFenced true while this node is fenced, and may only receive log entries and snapshots
      */
-    public Parameters parameters(BooleanSupplier isAside, VotingPeriod voting) {
-        SelfFencing isolation = SelfFencing.install(self, isAside);
+    public Parameters buildServerParameters(BooleanSupplier isFenced, VotingPeriod votingPeriod) {
+        SelfFencing fencing = SelfFencing.install(self, isFenced);
         Parameters parameters = new Parameters();
-        tls.ifPresent(each -> each.set(parameters));
+        tls.ifPresent(each -> each.configureClient(parameters));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
-            tls.ifPresent(each -> each.set(builder));
+            tls.ifPresent(each -> each.configureServer(builder));
             return builder.intercept(new AppendReplyInterceptor(log))
-                    .intercept(voting)
+                    .intercept(votingPeriod)
                     .intercept(new RecipientCheck(self))
-                    .intercept(isolation)
-                    .intercept(new Gate());
+                    .intercept(fencing)
+                    .intercept(new ReplicationOnlyInterceptor());
         });
         return parameters;
     }
 
-    private final class Gate implements ServerInterceptor {
+    private final class ReplicationOnlyInterceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            if (!call.getMethodDescriptor().getFullMethodName().startsWith(REPLICATION)) {
-                return refuse(
+            if (!call.getMethodDescriptor().getFullMethodName().startsWith(REPLICATION_SERVICE)) {
+                return rejectCall(
                         call,
                         Status.PERMISSION_DENIED.withDescription("this port serves replication between members only"));
             }
             // Each call would occupy another thread until the disk has space again.
-            return waitsForItsVote.getAsBoolean()
-                    ? refuse(call, Status.UNAVAILABLE.withDescription("member " + self + " cannot write its term"))
+            return isVoteWriteBlocked.getAsBoolean()
+                    ? rejectCall(call, Status.UNAVAILABLE.withDescription("member " + self + " cannot write its term"))
                     : next.startCall(call, headers);
         }
     }
 
-    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
-        call.close(why, new Metadata());
+    private static <Q> ServerCall.Listener<Q> rejectCall(ServerCall<Q, ?> call, Status status) {
+        call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }
 }

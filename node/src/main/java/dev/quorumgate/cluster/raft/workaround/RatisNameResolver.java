@@ -42,9 +42,9 @@ public final class RatisNameResolver extends NameResolverProvider {
     @Override
     public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
         String address = target.getPath().substring(1);
-        DnsCache host = DnsCache.of(address);
+        DnsCache dnsCache = DnsCache.of(address);
         return new NameResolver() {
-            private Runnable stop = () -> {};
+            private Runnable unsubscribe = () -> {};
 
             @Override
             public String getServiceAuthority() {
@@ -53,31 +53,31 @@ public final class RatisNameResolver extends NameResolverProvider {
 
             @Override
             public void start(Listener2 listener) {
-                stop = host.follow(
-                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(result(address))));
+                unsubscribe = dnsCache.subscribe(
+                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(resolveFromCache(address))));
             }
 
             @Override
             public void refresh() {
-                host.refresh();
+                dnsCache.refresh();
             }
 
             @Override
             public void shutdown() {
-                stop.run();
+                unsubscribe.run();
             }
         };
     }
 
-    private static NameResolver.ResolutionResult result(String address) {
-        List<EquivalentAddressGroup> found = DnsCache.lastGood(address).stream()
+    private static NameResolver.ResolutionResult resolveFromCache(String address) {
+        List<EquivalentAddressGroup> addresses = DnsCache.cachedAddresses(address).stream()
                 .map(EquivalentAddressGroup::new)
                 .toList();
-        Status unknown = Status.UNAVAILABLE
+        Status unresolvedStatus = Status.UNAVAILABLE
                 .withDescription("cannot resolve " + address)
-                .withCause(DnsCache.of(address).failure().orElse(null));
+                .withCause(DnsCache.of(address).lookupFailure().orElse(null));
         return NameResolver.ResolutionResult.newBuilder()
-                .setAddressesOrError(found.isEmpty() ? StatusOr.fromStatus(unknown) : StatusOr.fromValue(found))
+                .setAddressesOrError(addresses.isEmpty() ? StatusOr.fromStatus(unresolvedStatus) : StatusOr.fromValue(addresses))
                 .build();
     }
 }

@@ -25,31 +25,31 @@ final class RecipientCheck extends RequestFilter {
 
     @Override
     Status check(Object request) {
-        Optional<String> meant = addressee(request);
-        return meant.filter(self.toString()::equals).isPresent()
+        Optional<String> recipient = recipientId(request);
+        return recipient.filter(self.toString()::equals).isPresent()
                 ? Status.OK
                 : Status.FAILED_PRECONDITION.withDescription(
-                        "this is member " + self + ", not " + meant.orElse("one without a name"));
+                        "this is member " + self + ", not " + recipient.orElse("one without a name"));
     }
 
     /** Returns the ID of the member that a request is addressed to, or empty if the request names no recipient. */
-    static Optional<String> addressee(Object request) {
+    static Optional<String> recipientId(Object request) {
         if (request instanceof AppendEntriesRequestProto append) {
-            return addressee(append.getServerRequest());
+            return recipientId(append.getServerRequest());
         }
         if (request instanceof InstallSnapshotRequestProto install) {
-            return addressee(install.getServerRequest());
+            return recipientId(install.getServerRequest());
         }
         if (request instanceof RequestVoteRequestProto vote) {
-            return addressee(vote.getServerRequest());
+            return recipientId(vote.getServerRequest());
         }
         if (request instanceof StartLeaderElectionRequestProto start) {
-            return addressee(start.getServerRequest());
+            return recipientId(start.getServerRequest());
         }
-        return request instanceof ReadIndexRequestProto read ? addressee(read.getServerRequest()) : Optional.empty();
+        return request instanceof ReadIndexRequestProto read ? recipientId(read.getServerRequest()) : Optional.empty();
     }
 
-    private static Optional<String> addressee(RaftRpcRequestProto request) {
+    private static Optional<String> recipientId(RaftRpcRequestProto request) {
         return Optional.of(request.getReplyId()).filter(id -> !id.isEmpty()).map(ByteString::toStringUtf8);
     }
 }

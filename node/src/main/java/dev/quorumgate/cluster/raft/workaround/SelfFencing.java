@@ -25,55 +25,55 @@ import org.apache.ratis.util.CodeInjectionForTesting;
  * nor the disk.
  */
 final class SelfFencing implements ServerInterceptor {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
      * The RPCs that a fenced node still accepts, because a quorum may need its log replica at any moment. A vote
      * request would only make the candidate wait for this node's disk.
      */
-    private static final Set<String> REPLICATION = Set.of("appendEntries", "installSnapshot");
+    private static final Set<String> REPLICATION_METHODS = Set.of("appendEntries", "installSnapshot");
 
     /** The instances by server ID, because all Ratis servers in a process share one hook for outgoing requests. */
     private static final Map<String, SelfFencing> BY_SERVER = new ConcurrentHashMap<>();
 
-    private final Status refusal;
-    private final BooleanSupplier isAside;
+    private final Status fencedStatus;
+    private final BooleanSupplier isFenced;
 
-    private SelfFencing(NodeId self, BooleanSupplier isAside) {
-        this.refusal = Status.UNAVAILABLE.withDescription("member " + self + " " + FencingState.OUT_OF_SERVICE);
-        this.isAside = isAside;
+    private SelfFencing(NodeId self, BooleanSupplier isFenced) {
+        this.fencedStatus = Status.UNAVAILABLE.withDescription("member " + self + " " + FencingState.OUT_OF_SERVICE);
+        this.isFenced = isFenced;
     }
 
     /** Hooks into a server's outgoing requests, and returns the interceptor for its incoming requests. */
-    static SelfFencing install(NodeId self, BooleanSupplier isAside) {
-        SelfFencing isolation = new SelfFencing(self, isAside);
-        BY_SERVER.put(self.toString(), isolation);
+    static SelfFencing install(NodeId self, BooleanSupplier isFenced) {
+        SelfFencing fencing = new SelfFencing(self, isFenced);
+        BY_SERVER.put(self.toString(), fencing);
         CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (sender, receiver, arguments) -> {
-            Optional.ofNullable(BY_SERVER.get(sender.toString())).ifPresent(each -> each.beforeSending(arguments[0]));
+            Optional.ofNullable(BY_SERVER.get(sender.toString())).ifPresent(each -> each.onOutgoingRequest(arguments[0]));
             return true;
         });
-        return isolation;
+        return fencing;
     }
 
     /**
      * Fails or blocks an outgoing request while this node is fenced. AppendEntries requests block, because Ratis would
      * immediately restart a failed log appender. Ratis interrupts the appender when the node loses leadership.
      */
-    private void beforeSending(Object request) {
-        while (isAside.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
+    private void onOutgoingRequest(Object request) {
+        while (isFenced.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             if (!(request instanceof AppendEntriesRequestProto)) {
-                throw refusal.asRuntimeException();
+                throw fencedStatus.asRuntimeException();
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (isAside.getAsBoolean()
-                && !REPLICATION.contains(call.getMethodDescriptor().getBareMethodName())) {
-            call.close(refusal, new Metadata());
+        if (isFenced.getAsBoolean()
+                && !REPLICATION_METHODS.contains(call.getMethodDescriptor().getBareMethodName())) {
+            call.close(fencedStatus, new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return next.startCall(call, headers);

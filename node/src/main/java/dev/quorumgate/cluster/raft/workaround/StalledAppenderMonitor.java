@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class StalledAppenderMonitor {
     private static final Logger logger = LoggerFactory.getLogger(StalledAppenderMonitor.class);
 
-    private static final int CHECKS = 5;
+    private static final int FAILED_CHECKS_MAX = 5;
 
     private final RatisDivision division;
-    private int missed;
+    private int failedChecks;
 
     public StalledAppenderMonitor(RatisDivision division) {
         this.division = division;
@@ -37,28 +37,28 @@ public final class StalledAppenderMonitor {
     /**
      * Returns whether replication to a member has stalled, so that a new leader is needed. Call about once a second.
      *
-     * @param isChanging true if a membership change is in progress
-     * @param beingAdded the member that the change adds, if any
+     * @param isMembershipChanging true if a membership change is in progress
+     * @param newMember the member that the change adds, if any
      */
-    public boolean needsNewLeader(boolean isChanging, Optional<NodeId> beingAdded) {
+    public boolean needsNewLeader(boolean isMembershipChanging, Optional<NodeId> newMember) {
         if (!division.isReadyLeader()) {
-            missed = 0;
+            failedChecks = 0;
             return false;
         }
-        List<NodeId> sentTo = division.followers().stream()
+        List<NodeId> activeFollowers = division.followers().stream()
                 .map(follower -> NodeId.of(follower.getPeerId()))
                 .toList();
-        Stream<NodeId> expected = isChanging
-                ? beingAdded.stream()
-                : division.members().all().stream().map(Member::id);
-        List<NodeId> neglected = expected.filter(id -> !id.equals(division.self()) && !sentTo.contains(id))
+        Stream<NodeId> expectedFollowers = isMembershipChanging
+                ? newMember.stream()
+                : division.members().allMembers().stream().map(Member::id);
+        List<NodeId> stalledMembers = expectedFollowers.filter(id -> !id.equals(division.self()) && !activeFollowers.contains(id))
                 .toList();
-        missed = neglected.isEmpty() ? 0 : missed + 1;
-        if (missed < CHECKS) {
+        failedChecks = stalledMembers.isEmpty() ? 0 : failedChecks + 1;
+        if (failedChecks < FAILED_CHECKS_MAX) {
             return false;
         }
-        missed = 0;
-        logger.warn("replication to {} has stalled; transferring leadership", neglected);
+        failedChecks = 0;
+        logger.warn("replication to {} has stalled; transferring leadership", stalledMembers);
         return true;
     }
 }

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
  * timeout, and rejects all writes until the next election. Only the error message identifies this case.
  */
 public final class StuckTransferDetector {
-    private static final Pattern FAILED_AT_ONCE =
+    private static final Pattern IMMEDIATE_FAILURE =
             Pattern.compile("COMPLETED_EXCEPTIONALLY|NULL_LOG_APPENDER|NULL_FOLLOWER");
 
     private StuckTransferDetector() {}
 
     /** Returns whether the given failure leaves the leadership transfer stuck, so that the leader must step down. */
-    public static boolean follows(Throwable failure) {
-        return FAILED_AT_ONCE.matcher(String.valueOf(failure.getMessage())).find();
+    public static boolean isStuckAfter(Throwable failure) {
+        return IMMEDIATE_FAILURE.matcher(String.valueOf(failure.getMessage())).find();
     }
 }

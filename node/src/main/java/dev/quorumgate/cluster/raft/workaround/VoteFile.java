@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * equivalent to a paused process.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
-    public static final String NAME = "raft-meta";
+    public static final String FILE_NAME = "raft-meta";
 
     private static final Logger logger = LoggerFactory.getLogger(VoteFile.class);
 
@@ -38,16 +38,16 @@ public final class VoteFile implements RaftStorageMetadataFile {
      * The free disk space required for a new term, sufficient for three nodes on one disk. Each term starts a 1 MiB log
      * segment, and a node that cannot create the segment must stop.
      */
-    private static final long TERM_BYTES = 4 << 20;
+    private static final long FREE_BYTES_MIN = 4 << 20;
 
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Path file;
     private final BooleanSupplier isClosed;
     private volatile RaftStorageMetadata stored;
-    private volatile boolean isWaiting;
+    private volatile boolean isRetrying;
     private volatile boolean isWriting;
-    private volatile Consumer<Duration> afterWrite = took -> {};
+    private volatile Consumer<Duration> writeListener = duration -> {};
 
     VoteFile(Path file, RaftStorageMetadata stored, BooleanSupplier isClosed) {
         this.file = file;
@@ -62,28 +62,28 @@ public final class VoteFile implements RaftStorageMetadataFile {
      * @param isClosed true once the server permanently rejects all requests, so that a write may stop retrying
      */
     @SuppressWarnings("unchecked") // Ratis uses the referenced object only through its interface
-    public static VoteFile takeOver(RaftStorage storage, BooleanSupplier isClosed) throws IOException {
-        VoteFile own = new VoteFile(
-                storage.getStorageDir().getCurrentDir().toPath().resolve(NAME),
+    public static VoteFile install(RaftStorage storage, BooleanSupplier isClosed) throws IOException {
+        VoteFile voteFile = new VoteFile(
+                storage.getStorageDir().getCurrentDir().toPath().resolve(FILE_NAME),
                 storage.getMetadataFile().getMetadata(),
                 isClosed);
-        ((AtomicReference<Object>) PrivateField.of(PrivateField.of(storage, "metaFile"), "ref")).set(own);
-        return own;
+        ((AtomicReference<Object>) PrivateField.get(PrivateField.get(storage, "metaFile"), "ref")).set(voteFile);
+        return voteFile;
     }
 
     /** Durably writes a term and vote in the Ratis file format. */
     static void write(Path file, RaftStorageMetadata vote) throws IOException {
-        Properties lines = new Properties();
-        lines.setProperty("term", Long.toString(vote.getTerm()));
-        lines.setProperty("votedFor", vote.getVotedFor().toString());
+        Properties properties = new Properties();
+        properties.setProperty("term", Long.toString(vote.getTerm()));
+        properties.setProperty("votedFor", vote.getVotedFor().toString());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        lines.store(bytes, null);
+        properties.store(bytes, null);
         DurableFile.replace(file, bytes.toByteArray());
     }
 
     /** Returns whether a failed write is being retried. Requests to Ratis would block in the meantime. */
-    public boolean isWaiting() {
-        return isWaiting;
+    public boolean isRetryingWrite() {
+        return isRetrying;
     }
 
     boolean isWriting() {
@@ -91,8 +91,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /** Sets a listener that receives the duration of each successful write attempt. */
-    void afterEachWrite(Consumer<Duration> listener) {
-        afterWrite = listener;
+    void setWriteListener(Consumer<Duration> listener) {
+        writeListener = listener;
     }
 
     @Override
@@ -108,23 +108,23 @@ public final class VoteFile implements RaftStorageMetadataFile {
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
         boolean wasInterrupted = false;
-        while (isNewer(vote)) {
+        while (isNewerThanStored(vote)) {
             wasInterrupted |= Thread.interrupted(); // an interrupt would fail every attempt
             try {
                 isWriting = true;
-                long begun = System.nanoTime();
-                requireRoom();
+                long startNanos = System.nanoTime();
+                requireDiskSpace();
                 write(file, vote);
                 stored = vote;
-                afterWrite.accept(Duration.ofNanos(System.nanoTime() - begun));
+                writeListener.accept(Duration.ofNanos(System.nanoTime() - startNanos));
             } catch (IOException e) {
-                pauseAfter(e, vote);
+                waitBeforeRetry(e, vote);
             } finally {
                 isWriting = false;
             }
         }
-        if (isWaiting) {
-            isWaiting = false;
+        if (isRetrying) {
+            isRetrying = false;
             logger.info("term {} is on disk now; this node is back in service", vote.getTerm());
         }
         if (wasInterrupted) {
@@ -133,32 +133,32 @@ public final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /** Returns whether the given term and vote supersede the stored values. Within a term, a vote is final. */
-    private boolean isNewer(RaftStorageMetadata vote) {
+    private boolean isNewerThanStored(RaftStorageMetadata vote) {
         return vote.getTerm() == stored.getTerm()
                 ? stored.getVotedFor().toString().isEmpty() && !vote.equals(stored)
                 : vote.getTerm() > stored.getTerm();
     }
 
-    private void requireRoom() throws IOException {
-        long free = Files.getFileStore(file).getUsableSpace();
-        if (free < TERM_BYTES) {
+    private void requireDiskSpace() throws IOException {
+        long freeBytes = Files.getFileStore(file).getUsableSpace();
+        if (freeBytes < FREE_BYTES_MIN) {
             throw new IOException(
-                    ByteCount.text(free) + " are free, and a new term needs " + ByteCount.text(TERM_BYTES));
+                    ByteCount.format(freeBytes) + " are free, and a new term needs " + ByteCount.format(FREE_BYTES_MIN));
         }
     }
 
-    private void pauseAfter(IOException failure, RaftStorageMetadata vote) throws IOException {
+    private void waitBeforeRetry(IOException failure, RaftStorageMetadata vote) throws IOException {
         if (isClosed.getAsBoolean()) {
             throw failure;
         }
-        if (!isWaiting) {
-            isWaiting = true;
+        if (!isRetrying) {
+            isRetrying = true;
             logger.error(
                     "cannot write term {} to '{}': {}; this node neither votes nor follows a leader until it can",
                     vote.getTerm(),
                     file,
                     FileFailure.describe(failure));
         }
-        LockSupport.parkNanos(PAUSE_NANOS);
+        LockSupport.parkNanos(RETRY_DELAY_NANOS);
     }
 }

@@ -30,8 +30,8 @@ public final class VoteFileRepair {
     private VoteFileRepair() {}
 
     /** Returns whether the {@code raft-meta} file in a Raft group directory exists but is empty. */
-    public static boolean isIn(Path group) throws IOException {
-        return Files.exists(file(group)) && Files.size(file(group)) == 0;
+    public static boolean isNeeded(Path groupDirectory) throws IOException {
+        return Files.exists(voteFilePath(groupDirectory)) && Files.size(voteFilePath(groupDirectory)) == 0;
     }
 
     /**
@@ -41,24 +41,24 @@ public final class VoteFileRepair {
      * @throws IOException if the node is not a member yet; the leader ignores a non-member's term, and could never add
      *     the node
      */
-    public static void repair(RaftSettings settings, Path group, long lastTerm) throws IOException {
+    public static void repair(RaftSettings settings, Path groupDirectory, long lastTerm) throws IOException {
         if (settings.joinState() != RaftSettings.JoinState.MEMBER) {
-            throw new IOException("file '" + file(group) + "' with the term and the vote is empty; "
-                    + RejoinInstructions.steps(settings.self().name())
+            throw new IOException("file '" + voteFilePath(groupDirectory) + "' with the term and the vote is empty; "
+                    + RejoinInstructions.format(settings.self().name())
                     + ", or 'member add' if it has never been a member");
         }
         long term = lastTerm + SKIPPED_TERMS;
         VoteFile.write(
-                file(group),
+                voteFilePath(groupDirectory),
                 RaftStorageMetadata.valueOf(
-                        term, RatisPeers.ratis(settings.self().id())));
+                        term, RatisPeers.toPeerId(settings.self().id())));
         logger.warn(
                 "file '{}' with the term and the vote was empty, possibly because the disk was full; this node continues in term {}, so that it cannot vote twice, and the cluster elects a leader again",
-                file(group),
+                voteFilePath(groupDirectory),
                 term);
     }
 
-    private static Path file(Path group) {
-        return DataLayout.current(group).resolve(VoteFile.NAME);
+    private static Path voteFilePath(Path groupDirectory) {
+        return DataLayout.logDirectory(groupDirectory).resolve(VoteFile.FILE_NAME);
     }
 }

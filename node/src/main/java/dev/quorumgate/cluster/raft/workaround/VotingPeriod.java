@@ -28,7 +28,7 @@ public final class VotingPeriod extends RequestFilter {
     /**
      * The maximum extension of the election timeout. A quorum that needs longer could not store a push in time either.
      */
-    public static final Duration MAX = Duration.ofSeconds(10);
+    public static final Duration DURATION_MAX = Duration.ofSeconds(10);
 
     /**
      * The number of fsyncs to allow time for. A voter may have to persist the term and then the vote, with two fsyncs
@@ -40,7 +40,7 @@ public final class VotingPeriod extends RequestFilter {
      * The extension that this thread last added to the minimum timeout. Ratis reads the minimum and then the maximum,
      * and its thread would die if the extension expired between the two reads.
      */
-    private static final ThreadLocal<Integer> extensionOfMinimum = ThreadLocal.withInitial(() -> 0);
+    private static final ThreadLocal<Integer> minTimeoutExtension = ThreadLocal.withInitial(() -> 0);
 
     private final Supplier<Duration> quorumSyncLatency;
     private volatile BooleanSupplier isCandidate = () -> false;
@@ -53,30 +53,30 @@ public final class VotingPeriod extends RequestFilter {
     }
 
     /** Overrides a server's election timeouts. Uses private fields, because Ratis has no setting for this purpose. */
-    public void install(RaftServer.Division server, VoteFile votes) {
+    public void install(RaftServer.Division server, VoteFile voteFile) {
         isCandidate = server.getInfo()::isCandidate;
         isLeader = server.getInfo()::isLeader;
-        isStoringVote = votes::isWriting;
-        PrivateField.set(server.getClass(), server, "divisionProperties", new Timeouts(server.properties()));
-        AtomicBoolean usesStartupTimeouts = (AtomicBoolean) PrivateField.of(server, "firstElectionSinceStartup");
-        votes.afterEachWrite(took -> {
+        isStoringVote = voteFile::isWriting;
+        PrivateField.set(server.getClass(), server, "divisionProperties", new ExtendedTimeouts(server.properties()));
+        AtomicBoolean usesStartupTimeouts = (AtomicBoolean) PrivateField.get(server, "firstElectionSinceStartup");
+        voteFile.setWriteListener(writeDuration -> {
             if (isCandidate.getAsBoolean()) {
                 // Right after a restart, only the local disk's latency is known.
                 endNanos = System.nanoTime()
                         + Math.max(
-                                length().toNanos(), lengthFor(took.dividedBy(2)).toNanos());
+                                duration().toNanos(), durationForLatency(writeDuration.dividedBy(2)).toNanos());
                 usesStartupTimeouts.set(false);
             }
         });
     }
 
     /** Returns the election timeout extension, based on the fsync latencies that the other voters have reported. */
-    public Duration length() {
-        return lengthFor(quorumSyncLatency.get());
+    public Duration duration() {
+        return durationForLatency(quorumSyncLatency.get());
     }
 
-    private static Duration lengthFor(Duration syncLatency) {
-        return Collections.min(List.of(syncLatency.multipliedBy(FSYNCS), MAX));
+    private static Duration durationForLatency(Duration syncLatency) {
+        return Collections.min(List.of(syncLatency.multipliedBy(FSYNCS), DURATION_MAX));
     }
 
     /** Returns whether this node is persisting a vote, or waiting for other voters to persist theirs. */
@@ -96,10 +96,10 @@ public final class VotingPeriod extends RequestFilter {
         return isPreVote && isVoting() ? Status.UNAVAILABLE.withDescription("an election is in progress") : Status.OK;
     }
 
-    private final class Timeouts implements DivisionProperties {
+    private final class ExtendedTimeouts implements DivisionProperties {
         private final DivisionProperties configured;
 
-        Timeouts(DivisionProperties configured) {
+        ExtendedTimeouts(DivisionProperties configured) {
             this.configured = configured;
         }
 
@@ -107,15 +107,15 @@ public final class VotingPeriod extends RequestFilter {
         public int minRpcTimeoutMs() {
             // A leader derives its heartbeat interval from the minimum.
             int extension = isCandidate.getAsBoolean() ? remainingMillis() : 0;
-            extensionOfMinimum.set(extension);
+            minTimeoutExtension.set(extension);
             return configured.minRpcTimeoutMs() + extension;
         }
 
         @Override
         public int maxRpcTimeoutMs() {
             // The winner also waits longer for its first heartbeat responses.
-            int extension = Math.max(extensionOfMinimum.get(), remainingMillis());
-            extensionOfMinimum.remove();
+            int extension = Math.max(minTimeoutExtension.get(), remainingMillis());
+            minTimeoutExtension.remove();
             return configured.maxRpcTimeoutMs() + extension;
         }
 

@@ -19,10 +19,10 @@ public final class AppendPreconditions {
      * How long batches are rejected after a process pause: long enough to read all requests that arrived during the
      * pause.
      */
-    private static final Duration AFTER_A_PAUSE = Duration.ofMillis(200);
+    private static final Duration REJECT_AFTER_PAUSE = Duration.ofMillis(200);
 
     /** An upper bound for the bytes that Ratis and the leader's timestamp add to an entry. */
-    private static final int SPARE_BYTES = 1024;
+    private static final int ENTRY_OVERHEAD_BYTES = 1024;
 
     private final RatisDivision division;
     private final ClusterLogFormat commonFormat;
@@ -30,7 +30,7 @@ public final class AppendPreconditions {
     private final int entryBytesMax;
 
     /** True if the other members' entry size limits are unknown, and their reports have already been requested. */
-    private volatile boolean hasAsked;
+    private volatile boolean hasRequestedReports;
 
     /**
      * Creates the checks.
@@ -46,35 +46,35 @@ public final class AppendPreconditions {
     }
 
     /** Returns the reason to reject the batch, or empty if the batch may be appended. */
-    public Optional<ProposeResult.Refused> refusal(Proposal batch) {
+    public Optional<ProposeResult.Refused> checkBatch(Proposal batch) {
         if (!division.isReadyLeader()) {
-            return Optional.of(new ProposeResult.NotAppended(notLeading()));
+            return Optional.of(new ProposeResult.NotAppended(notLeaderMessage()));
         }
         // The sender may have abandoned the batch during the pause. A sender that is still waiting retries.
-        if (PauseDetector.ofThisProcess().endedWithin(AFTER_A_PAUSE)) {
+        if (PauseDetector.ofThisProcess().wasPausedWithin(REJECT_AFTER_PAUSE)) {
             return Optional.of(new ProposeResult.NotAppended("the leader was paused and has just resumed"));
         }
-        return unfitForAMember(batch)
+        return checkMembersCanStore(batch)
                 .or(() -> admission
-                        .refusesPushesBecause()
-                        .filter(reason -> stores(batch))
+                        .pushRejectionReason()
+                        .filter(reason -> storesData(batch))
                         .map(ProposeResult.NoSpace::new));
     }
 
     /** Returns a rejection unless every member can read the batch's log format and store an entry of its size. */
-    private Optional<ProposeResult.Refused> unfitForAMember(Proposal batch) {
-        int bytes = batch.entry().length + SPARE_BYTES;
-        boolean isKnown = admission.knowsEntryLimits();
-        if (!isKnown && !hasAsked) {
-            admission.askOthers(); // the regular poll, once per second, is too late for the first pushes
+    private Optional<ProposeResult.Refused> checkMembersCanStore(Proposal batch) {
+        int bytes = batch.entry().length + ENTRY_OVERHEAD_BYTES;
+        boolean areLimitsKnown = admission.hasEntryLimits();
+        if (!areLimitsKnown && !hasRequestedReports) {
+            admission.requestMemberLimits(); // the regular poll, once per second, is too late for the first pushes
         }
-        hasAsked = !isKnown;
-        boolean isReadByAll = CommandCodec.formatOf(batch.entry()) <= commonFormat.get();
-        if (!isKnown && !(isReadByAll && bytes <= RaftSettings.entryBytesMax(0))) {
+        hasRequestedReports = !areLimitsKnown;
+        boolean isReadableByAll = CommandCodec.formatOf(batch.entry()) <= commonFormat.get();
+        if (!areLimitsKnown && !(isReadableByAll && bytes <= RaftSettings.entryBytesMax(0))) {
             return Optional.of(new ProposeResult.NotAppended(
                     "the leader does not know yet whether the other members can store it"));
         }
-        if (!isReadByAll) {
+        if (!isReadableByAll) {
             return Optional.of(
                     new ProposeResult.Unreadable(
                             "a member runs an earlier version, which cannot read it, or does not respond; 'quorumgate status' shows which"));
@@ -85,8 +85,8 @@ public final class AppendPreconditions {
                             + "; push less at a time, or give all nodes the same --push.max-body-size"));
         }
         return admission
-                .refusesEntryBecause(bytes)
-                .or(() -> unfitForAHeap(batch))
+                .entryRejectionReason(bytes)
+                .or(() -> checkFitsInHeap(batch))
                 .map(ProposeResult.Unreadable::new);
     }
 
@@ -95,26 +95,26 @@ public final class AppendPreconditions {
      * memory on an entry would do so again at every startup. A batch that would fit into the log uncompressed is always
      * accepted.
      */
-    private Optional<String> unfitForAHeap(Proposal batch) {
-        int bytes = batch.unpackedBytes();
-        if ((bytes <= entryBytesMax && admission.refusesEntryBecause(bytes).isEmpty())
-                || bytes <= admission.unpackedBytesMax()) {
+    private Optional<String> checkFitsInHeap(Proposal batch) {
+        int bytes = batch.uncompressedBytes();
+        if ((bytes <= entryBytesMax && admission.entryRejectionReason(bytes).isEmpty())
+                || bytes <= admission.uncompressedBytesMax()) {
             return Optional.empty();
         }
         return Optional.of("each member has to hold " + bytes
-                + " bytes for it, but the member with the least memory can hold only " + admission.unpackedBytesMax()
+                + " bytes for it, but the member with the least memory can hold only " + admission.uncompressedBytesMax()
                 + "; push less at a time, or give all nodes more memory (" + Alarm.HEAP_SETTING + ")");
     }
 
-    private static boolean stores(Proposal batch) {
+    private static boolean storesData(Proposal batch) {
         try {
-            return CommandCodec.stores(batch.entry());
+            return CommandCodec.storesData(batch.entry());
         } catch (IOException e) {
             return true; // not encoded by us, since its log format has already been checked
         }
     }
 
-    private String notLeading() {
+    private String notLeaderMessage() {
         return division.leader()
                 .map(leader -> leader.id().equals(division.self())
                         ? "this node was elected and is catching up"

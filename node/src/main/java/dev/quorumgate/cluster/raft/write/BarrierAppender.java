@@ -17,7 +17,7 @@ import org.apache.ratis.rpc.CallId;
  * continue. Thread-safe.
  */
 public final class BarrierAppender {
-    private static final byte[] MARK = CommandCodec.encode(List.of());
+    private static final byte[] BARRIER_ENTRY = CommandCodec.encode(List.of());
 
     private final RatisDivision division;
     private final ByteString clientId = Proposal.newClientId();
@@ -36,8 +36,8 @@ public final class BarrierAppender {
         if (!division.isReadyLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
         }
-        return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), MARK))
+        return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), BARRIER_ENTRY))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        new NodeException(String.valueOf(Futures.cause(failure).getMessage()))));
+                        new NodeException(String.valueOf(Futures.unwrap(failure).getMessage()))));
     }
 }

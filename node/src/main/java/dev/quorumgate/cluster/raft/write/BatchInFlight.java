@@ -24,22 +24,22 @@ final class BatchInFlight {
     private static final Duration ATTEMPT_TIMEOUT_MIN = Duration.ofMillis(100);
 
     /** The no-op that replaces a cancelled command. It deletes a group that does not exist. */
-    private static final EncodedCommand NO_EFFECT = CommandCodec.encode(
+    private static final EncodedCommand NO_OP = CommandCodec.encode(
             new Command.Delete(GroupingKey.of(Map.of("job", "none-2f1c9a04-7d5e-4b7e-9d0a-5a8e61c0b3f7"))));
 
     private final List<PendingCommand> commands;
-    private final CommandTimeoutPolicy progress;
+    private final CommandTimeoutPolicy timeoutPolicy;
     private Proposal proposal;
     private boolean mayBeInLog;
     private String lastReason = "";
-    private Duration nextAttemptTimeout = RaftSettings.TRY_TIMEOUT;
+    private Duration nextAttemptTimeout = RaftSettings.ATTEMPT_TIMEOUT;
     private Attempt attempt = new Attempt(new CompletableFuture<>(), SuspendAwareInstant.now(), Duration.ZERO);
 
-    private record Attempt(CompletableFuture<ProposeResult> result, SuspendAwareInstant begun, Duration timeout) {}
+    private record Attempt(CompletableFuture<ProposeResult> result, SuspendAwareInstant startedAt, Duration timeout) {}
 
-    BatchInFlight(Proposal.Id id, List<PendingCommand> commands, CommandTimeoutPolicy progress) {
+    BatchInFlight(Proposal.Id id, List<PendingCommand> commands, CommandTimeoutPolicy timeoutPolicy) {
         this.commands = commands;
-        this.progress = progress;
+        this.timeoutPolicy = timeoutPolicy;
         this.proposal = new Proposal(
                 id,
                 CommandCodec.encode(
@@ -68,20 +68,20 @@ final class BatchInFlight {
      * outcome is reported as unknown, and they could enter the log after newer pushes.
      */
     private Duration attemptTimeout(SuspendAwareInstant now) {
-        Duration timeout = progress.timeout(now);
-        Duration left = commands.stream()
-                .map(each -> timeout.minus(each.arrived().until(now)))
+        Duration timeout = timeoutPolicy.currentTimeout(now);
+        Duration remaining = commands.stream()
+                .map(each -> timeout.minus(each.arrivedAt().until(now)))
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        Duration most = left.compareTo(ATTEMPT_TIMEOUT_MIN) > 0 ? left : ATTEMPT_TIMEOUT_MIN;
-        return nextAttemptTimeout.compareTo(most) < 0 ? nextAttemptTimeout : most;
+        Duration timeoutMax = remaining.compareTo(ATTEMPT_TIMEOUT_MIN) > 0 ? remaining : ATTEMPT_TIMEOUT_MIN;
+        return nextAttemptTimeout.compareTo(timeoutMax) < 0 ? nextAttemptTimeout : timeoutMax;
     }
 
-    void failed(ProposeResult result) {
+    void recordFailedAttempt(ProposeResult result) {
         if (result instanceof ProposeResult.Unknown unknown) {
             mayBeInLog = true;
             lastReason = unknown.reason();
-            if (nextAttemptTimeout.compareTo(RaftSettings.TRY_TIMEOUT_MAX) < 0) {
+            if (nextAttemptTimeout.compareTo(RaftSettings.ATTEMPT_TIMEOUT_MAX) < 0) {
                 nextAttemptTimeout = nextAttemptTimeout.multipliedBy(2); // the network may be slow
             }
         } else if (result instanceof ProposeResult.Refused refused) {
@@ -101,50 +101,50 @@ final class BatchInFlight {
      * command keeps its position, because the leader returns the original results if an earlier attempt was stored.
      */
     boolean prepareRetry(SuspendAwareInstant now) {
-        expireLate(now);
-        for (PendingCommand each : unanswered()) {
-            if (!each.isWanted().getAsBoolean()) {
-                each.fail(new OutcomeUnknownException("the request was abandoned: " + lastReason));
+        failTimedOutCommands(now);
+        for (PendingCommand command : pendingCommands()) {
+            if (!command.isWanted().getAsBoolean()) {
+                command.fail(new OutcomeUnknownException("the request was abandoned: " + lastReason));
             }
         }
-        int left = unanswered().size();
-        if (left > 0 && left < commands.size()) {
+        int pendingCount = pendingCommands().size();
+        if (pendingCount > 0 && pendingCount < commands.size()) {
             byte[] entry = CommandCodec.encode(commands.stream()
-                    .map(each -> each.isAnswered() ? NO_EFFECT : each.command())
+                    .map(command -> command.isCompleted() ? NO_OP : command.command())
                     .toList());
             proposal = new Proposal(proposal.id(), entry);
         }
-        return left > 0;
+        return pendingCount > 0;
     }
 
     /**
      * Fails the commands that have timed out, and aborts the current attempt if it is overdue or no client is waiting
      * for it.
      */
-    void sweep(Batcher.Sender sender, SuspendAwareInstant now) {
-        expireLate(now);
-        if (unanswered().stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
-            sender.withdraw(attempt.result); // the attempt could still succeed, after newer pushes
+    void checkTimeouts(Batcher.Sender sender, SuspendAwareInstant now) {
+        failTimedOutCommands(now);
+        if (pendingCommands().stream().noneMatch(each -> each.isWanted().getAsBoolean())) {
+            sender.cancelAttempt(attempt.result); // the attempt could still succeed, after newer pushes
         }
-        if (attempt.begun.until(now).compareTo(attempt.timeout) >= 0) {
-            sender.endOverdue(attempt.result);
+        if (attempt.startedAt.until(now).compareTo(attempt.timeout) >= 0) {
+            sender.timeOutAttempt(attempt.result);
         }
     }
 
-    void giveUp(String reason) {
+    void failWithUnknownOutcome(String reason) {
         commands.forEach(each -> each.fail(new OutcomeUnknownException(reason)));
     }
 
-    private void expireLate(SuspendAwareInstant now) {
-        Duration timeout = progress.timeout(now);
-        for (PendingCommand each : commands) {
-            if (each.isLate(now, timeout)) {
-                each.fail(new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
+    private void failTimedOutCommands(SuspendAwareInstant now) {
+        Duration timeout = timeoutPolicy.currentTimeout(now);
+        for (PendingCommand command : commands) {
+            if (command.isTimedOut(now, timeout)) {
+                command.fail(new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
             }
         }
     }
 
-    private List<PendingCommand> unanswered() {
-        return commands.stream().filter(each -> !each.isAnswered()).toList();
+    private List<PendingCommand> pendingCommands() {
+        return commands.stream().filter(each -> !each.isCompleted()).toList();
     }
 }

@@ -51,29 +51,29 @@ public final class Batcher implements CommandLog, AutoCloseable {
     private static final int IN_FLIGHT_MAX = 2;
 
     private static final Duration LINGER_PER_COMMAND = Duration.ofNanos(500_000);
-    private static final long RETRY_PAUSE_MILLIS = 20;
-    private static final long SWEEP_MILLIS = 50;
+    private static final long RETRY_DELAY_MILLIS = 20;
+    private static final long TIMEOUT_CHECK_MILLIS = 50;
     private static final String STOPPING = "this node is stopping";
 
     private final int commandBytesMax;
     private final Supplier<SuspendAwareInstant> clock;
-    private final Supplier<Optional<String>> refusal;
+    private final Supplier<Optional<String>> rejectionReason;
     private final Sender sender;
     private final ByteString clientId = Proposal.newClientId();
-    private final PendingCommandLimiter held =
-            new PendingCommandLimiter(HeapBudgets.ofThisProcess().bytesOf(HeapBudgets.Part.COMMANDS));
-    private final CommandTimeoutPolicy progress;
+    private final PendingCommandLimiter limiter =
+            new PendingCommandLimiter(HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.COMMANDS));
+    private final CommandTimeoutPolicy timeoutPolicy;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("command-log");
-    private final BatchingQueue<PendingCommand> arrivals = new BatchingQueue<>(() -> thread.run(this::sendMore));
-    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_COMMAND, System::nanoTime, thread::later);
-    private final CommandQueue waiting;
+    private final BatchingQueue<PendingCommand> arrivals = new BatchingQueue<>(() -> thread.run(this::sendReadyBatches));
+    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_COMMAND, System::nanoTime, thread::schedule);
+    private final CommandQueue queue;
     private final List<BatchInFlight> batches = new ArrayList<>();
 
     /** The size of {@link #batches}, plus the discarded batches whose retry delay has not yet elapsed. */
     private int inFlight;
 
     private long lastCallId;
-    private boolean sweeping;
+    private boolean isCheckScheduled;
 
     /** The highest log format of any applied command, which all members can therefore read. Read by any thread. */
     private volatile int appliedFormat = LogFormat.READ_BY_ALL;
@@ -85,19 +85,19 @@ public final class Batcher implements CommandLog, AutoCloseable {
         CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout);
 
         /** Cancels an attempt whose clients have all disconnected, if that can still keep the batch out of the log. */
-        void withdraw(CompletableFuture<ProposeResult> attempt);
+        void cancelAttempt(CompletableFuture<ProposeResult> attempt);
 
         /** Completes an attempt whose timeout has elapsed, unless the attempt enforces its own deadline. */
-        void endOverdue(CompletableFuture<ProposeResult> attempt);
+        void timeOutAttempt(CompletableFuture<ProposeResult> attempt);
 
         /**
          * Aborts the attempts that may never get a response. Called several times per second while commands are
          * pending.
          */
-        void check();
+        void abortStaleAttempts();
 
         /** Returns how long this node has been without a known leader, or zero if it knows the leader. */
-        Duration leaderless();
+        Duration timeWithoutLeader();
 
         /** Returns the index of the last log entry that this node has applied. */
         long appliedIndex();
@@ -115,21 +115,21 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * @param timeout how long a command is queued and retried while the log makes no progress; see
      *     {@link CommandTimeoutPolicy}
      * @param clock the clock for command deadlines
-     * @param refusal supplies the reason why this node must reject all writes, for example because another cluster
+     * @param rejectionReason supplies the reason why this node must reject all writes, for example because another cluster
      *     lists it as a member; normally empty
      */
     public Batcher(
             int commandBytesMax,
             Duration timeout,
             Supplier<SuspendAwareInstant> clock,
-            Supplier<Optional<String>> refusal,
+            Supplier<Optional<String>> rejectionReason,
             Sender sender) {
         this.commandBytesMax = commandBytesMax;
         this.clock = clock;
-        this.refusal = refusal;
+        this.rejectionReason = rejectionReason;
         this.sender = sender;
-        this.progress = new CommandTimeoutPolicy(timeout, clock.get(), PauseDetector.ofThisProcess()::endedWithin);
-        this.waiting = new CommandQueue(timeout, progress, sender::leaderless, refusal);
+        this.timeoutPolicy = new CommandTimeoutPolicy(timeout, clock.get(), PauseDetector.ofThisProcess()::wasPausedWithin);
+        this.queue = new CommandQueue(timeout, timeoutPolicy, sender::timeWithoutLeader, rejectionReason);
     }
 
     @Override
@@ -145,76 +145,76 @@ public final class Batcher implements CommandLog, AutoCloseable {
                     + " bytes in the log, with the grouping labels on each metric; the limit is " + commandBytesMax));
         }
         // A command that an older leader rejects must not delay others, which may already be in the log.
-        boolean alone = encoded.format() > appliedFormat || encoded.unpackedBytes() > 0;
-        PendingCommand arrived = new PendingCommand(
+        boolean needsOwnBatch = encoded.format() > appliedFormat || encoded.uncompressedBytes() > 0;
+        PendingCommand pending = new PendingCommand(
                 encoded,
-                progress.arrival(clock.get(), waited),
-                () -> refusal.get().isEmpty() && isWanted.getAsBoolean(),
+                timeoutPolicy.recordArrival(clock.get(), waited),
+                () -> rejectionReason.get().isEmpty() && isWanted.getAsBoolean(),
                 new CompletableFuture<>(),
-                alone);
-        held.hold(arrived);
-        if (!arrived.isAnswered() && !arrivals.add(arrived)) {
-            arrived.fail(new NotAppendedException(STOPPING));
+                needsOwnBatch);
+        limiter.admitOrFail(pending);
+        if (!pending.isCompleted() && !arrivals.add(pending)) {
+            pending.fail(new NotAppendedException(STOPPING));
         }
-        return arrived.outcome();
+        return pending.outcome();
     }
 
     /** Returns the total size of the commands that have no outcome yet. */
-    public long heldBytes() {
-        return held.bytes();
+    public long pendingBytes() {
+        return limiter.pendingBytes();
     }
 
-    private void sendMore() {
-        waiting.addFrom(arrivals);
-        while (inFlight < IN_FLIGHT_MAX && !waiting.isEmpty() && !lingers()) {
-            List<PendingCommand> commands = waiting.takeBatch(clock.get());
+    private void sendReadyBatches() {
+        queue.addFrom(arrivals);
+        while (inFlight < IN_FLIGHT_MAX && !queue.isEmpty() && !shouldLinger()) {
+            List<PendingCommand> commands = queue.takeBatch(clock.get());
             if (!commands.isEmpty()) {
-                BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, progress);
+                BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, timeoutPolicy);
                 batches.add(batch);
                 inFlight++;
-                linger.sent();
+                linger.recordBatchSent();
                 send(batch);
             }
         }
         // While commands are queued, a timer or a completed batch wakes this thread anyway.
-        int enough =
-                inFlight > 0 ? LingerPolicy.ENOUGH_COMMANDS : Math.min(linger.expected(), LingerPolicy.ENOUGH_COMMANDS);
-        int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, enough - waiting.size()) : Integer.MAX_VALUE;
-        arrivals.wakeAt(waiting.isEmpty() ? 1 : missing);
-        sweepLater();
+        int targetSize =
+                inFlight > 0 ? LingerPolicy.FULL_BATCH_COMMANDS : Math.min(linger.expectedItems(), LingerPolicy.FULL_BATCH_COMMANDS);
+        int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, targetSize - queue.size()) : Integer.MAX_VALUE;
+        arrivals.wakeAtSize(queue.isEmpty() ? 1 : missing);
+        scheduleTimeoutCheck();
     }
 
-    private boolean lingers() {
-        boolean isFull = waiting.size() >= LingerPolicy.ENOUGH_COMMANDS || held.bytes() >= CommandQueue.BATCH_BYTES_MAX;
-        return !isFull && linger.holds(waiting.size(), inFlight, this::sendMore);
+    private boolean shouldLinger() {
+        boolean isFull = queue.size() >= LingerPolicy.FULL_BATCH_COMMANDS || limiter.pendingBytes() >= CommandQueue.BATCH_BYTES_MAX;
+        return !isFull && linger.shouldLinger(queue.size(), inFlight, this::sendReadyBatches);
     }
 
     private void send(BatchInFlight batch) {
         Futures.whenDone(
                 batch.send(sender, clock.get()),
-                (result, failure) -> thread.run(() -> settle(
+                (result, failure) -> thread.run(() -> onAttemptResult(
                         batch, result == null ? new ProposeResult.Unknown("sending failed: " + failure) : result)));
     }
 
-    private void settle(BatchInFlight batch, ProposeResult result) {
+    private void onAttemptResult(BatchInFlight batch, ProposeResult result) {
         if (result instanceof ProposeResult.Applied applied) {
-            waiting.setLastRefusal("");
+            queue.setLastRejection("");
             appliedFormat =
                     Math.max(appliedFormat, batch.commands().get(0).command().format());
-            waiting.addFrom(arrivals);
-            linger.ended(batch.commands().size(), batch.commands().size(), waiting.size());
-            answer(batch, applied);
+            queue.addFrom(arrivals);
+            linger.recordBatchCompleted(batch.commands().size(), batch.commands().size(), queue.size());
+            completeCommands(batch, applied);
             return;
         }
-        batch.failed(result);
+        batch.recordFailedAttempt(result);
         if (batch.mayBeInLog()) {
-            thread.later(RETRY_PAUSE_MILLIS, () -> sendAgain(batch));
+            thread.schedule(RETRY_DELAY_MILLIS, () -> retry(batch));
         } else if (result instanceof ProposeResult.Unreadable unreadable) {
-            singleOut(batch, unreadable.reason());
+            retryIndividually(batch, unreadable.reason());
         } else if (result instanceof ProposeResult.NoSpace noSpace) {
-            goOnWithoutPushes(batch, noSpace.reason());
+            failPushesAndRequeue(batch, noSpace.reason());
         } else if (result instanceof ProposeResult.NotAppended refused) {
-            dissolve(batch, refused.reason());
+            requeueCommands(batch, refused.reason());
         }
     }
 
@@ -222,14 +222,14 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * Completes the commands of an applied batch with their outcomes, and requeues the commands that the state machine
      * deferred.
      */
-    private void answer(BatchInFlight batch, ProposeResult.Applied applied) {
+    private void completeCommands(BatchInFlight batch, ProposeResult.Applied applied) {
         List<PendingCommand> commands = batch.commands();
         List<Outcome> outcomes;
         try {
             outcomes = OutcomeCodec.decode(applied.outcomes(), commands.size());
         } catch (IOException e) {
-            finish(batch);
-            batch.giveUp("stored, but the leader's response is damaged: " + e.getMessage());
+            finishBatch(batch);
+            batch.failWithUnknownOutcome("stored, but the leader's response is damaged: " + e.getMessage());
             return;
         }
         List<PendingCommand> deferred = IntStream.range(0, commands.size())
@@ -237,15 +237,15 @@ public final class Batcher implements CommandLog, AutoCloseable {
                 .mapToObj(commands::get)
                 .toList();
         if (deferred.size() == commands.size()) {
-            dissolve(batch, "the cluster is busy with other large requests");
+            requeueCommands(batch, "the cluster is busy with other large requests");
             return;
         }
-        waiting.expireLate(clock.get()); // after a process pause, a stale response must not extend their deadlines
-        progress.stored(clock.get());
-        waiting.putBack(deferred);
-        finish(batch); // first, so that the next batch does not wait for the callbacks
+        queue.failTimedOutCommands(clock.get()); // after a process pause, a stale response must not extend their deadlines
+        timeoutPolicy.recordBatchStored(clock.get());
+        queue.requeue(deferred);
+        finishBatch(batch); // first, so that the next batch does not wait for the callbacks
         for (int i = 0; i < commands.size(); i++) {
-            if (outcomes.get(i) instanceof Outcome.Forgotten) {
+            if (outcomes.get(i) instanceof Outcome.RetryTooLate) {
                 commands.get(i).fail(new OutcomeUnknownException("the leader no longer has the result"));
             } else if (!(outcomes.get(i) instanceof Outcome.Deferred)) {
                 commands.get(i).outcome().complete(outcomes.get(i));
@@ -253,22 +253,22 @@ public final class Batcher implements CommandLog, AutoCloseable {
         }
     }
 
-    private void sendAgain(BatchInFlight batch) {
+    private void retry(BatchInFlight batch) {
         if (batch.prepareRetry(clock.get())) {
             send(batch);
         } else {
-            finish(batch);
+            finishBatch(batch);
         }
     }
 
     /** Discards the batch, returns its commands to the queue, and frees its in-flight slot after the retry delay. */
-    private void dissolve(BatchInFlight batch, String reason) {
+    private void requeueCommands(BatchInFlight batch, String reason) {
         batches.remove(batch);
-        waiting.setLastRefusal(reason);
-        waiting.putBack(batch.commands());
-        thread.later(RETRY_PAUSE_MILLIS, () -> {
+        queue.setLastRejection(reason);
+        queue.requeue(batch.commands());
+        thread.schedule(RETRY_DELAY_MILLIS, () -> {
             inFlight--;
-            sendMore();
+            sendReadyBatches();
         });
     }
 
@@ -276,50 +276,50 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * Splits a batch that contains an unsupported command into single-command batches, so that only the unsupported
      * command fails.
      */
-    private void singleOut(BatchInFlight batch, String reason) {
+    private void retryIndividually(BatchInFlight batch, String reason) {
         if (batch.commands().size() == 1) {
             batch.commands().get(0).fail(new NotAppendedException(reason));
         } else {
-            waiting.putBack(
-                    batch.commands().stream().map(PendingCommand::onItsOwn).toList());
+            queue.requeue(
+                    batch.commands().stream().map(PendingCommand::withOwnBatch).toList());
         }
-        finish(batch);
+        finishBatch(batch);
     }
 
     /** Handles a batch that was rejected for lack of disk space: fails its pushes, and requeues its deletions. */
-    private void goOnWithoutPushes(BatchInFlight batch, String reason) {
-        for (PendingCommand each : batch.commands()) {
-            if (each.command().stores()) {
-                each.fail(new StoreFullException(reason));
+    private void failPushesAndRequeue(BatchInFlight batch, String reason) {
+        for (PendingCommand pending : batch.commands()) {
+            if (pending.command().storesData()) {
+                pending.fail(new StoreFullException(reason));
             }
         }
-        waiting.putBack(batch.commands());
-        finish(batch);
+        queue.requeue(batch.commands());
+        finishBatch(batch);
     }
 
-    private void finish(BatchInFlight batch) {
+    private void finishBatch(BatchInFlight batch) {
         batches.remove(batch);
         inFlight--;
-        sendMore();
+        sendReadyBatches();
     }
 
-    private void sweepLater() {
-        if (!sweeping && !(waiting.isEmpty() && batches.isEmpty())) {
-            sweeping = true;
-            thread.later(SWEEP_MILLIS, this::sweep);
+    private void scheduleTimeoutCheck() {
+        if (!isCheckScheduled && !(queue.isEmpty() && batches.isEmpty())) {
+            isCheckScheduled = true;
+            thread.schedule(TIMEOUT_CHECK_MILLIS, this::checkTimeouts);
         }
     }
 
     /** Fails the commands that have timed out. Runs periodically while any command is pending. */
-    private void sweep() {
-        sweeping = false;
-        waiting.addFrom(arrivals);
+    private void checkTimeouts() {
+        isCheckScheduled = false;
+        queue.addFrom(arrivals);
         SuspendAwareInstant now = clock.get();
-        progress.busy(now, sender.appliedIndex());
-        waiting.expireLate(now);
-        batches.forEach(batch -> batch.sweep(sender, now));
-        sender.check();
-        sendMore();
+        timeoutPolicy.recordBusy(now, sender.appliedIndex());
+        queue.failTimedOutCommands(now);
+        batches.forEach(batch -> batch.checkTimeouts(sender, now));
+        sender.abortStaleAttempts();
+        sendReadyBatches();
     }
 
     /** Fails all pending commands, and stops the batcher's thread. */
@@ -327,9 +327,9 @@ public final class Batcher implements CommandLog, AutoCloseable {
     public void close() {
         arrivals.close();
         thread.run(() -> {
-            waiting.addFrom(arrivals);
-            waiting.failAll(STOPPING);
-            batches.forEach(batch -> batch.giveUp(STOPPING));
+            queue.addFrom(arrivals);
+            queue.failAll(STOPPING);
+            batches.forEach(batch -> batch.failWithUnknownOutcome(STOPPING));
         });
         thread.close();
     }

@@ -30,23 +30,23 @@ final class CommandQueue {
     private static final Duration WAIT_WITHOUT_LEADER_MIN = Duration.ofSeconds(1);
 
     private final Duration timeout;
-    private final CommandTimeoutPolicy progress;
-    private final Supplier<Duration> leaderless;
-    private final Supplier<Optional<String>> refusal;
+    private final CommandTimeoutPolicy timeoutPolicy;
+    private final Supplier<Duration> timeWithoutLeader;
+    private final Supplier<Optional<String>> rejectionReason;
     private final Deque<PendingCommand> waiting = new ArrayDeque<>();
 
     /** The reason why the latest batch was rejected, or empty if a batch has been stored since. */
-    private String lastRefusal = "";
+    private String lastRejection = "";
 
     CommandQueue(
             Duration timeout,
-            CommandTimeoutPolicy progress,
-            Supplier<Duration> leaderless,
-            Supplier<Optional<String>> refusal) {
+            CommandTimeoutPolicy timeoutPolicy,
+            Supplier<Duration> timeWithoutLeader,
+            Supplier<Optional<String>> rejectionReason) {
         this.timeout = timeout;
-        this.progress = progress;
-        this.leaderless = leaderless;
-        this.refusal = refusal;
+        this.timeoutPolicy = timeoutPolicy;
+        this.timeWithoutLeader = timeWithoutLeader;
+        this.rejectionReason = rejectionReason;
     }
 
     int size() {
@@ -62,17 +62,17 @@ final class CommandQueue {
     }
 
     /** Returns commands to the front of the queue in their original order, skipping completed commands. */
-    void putBack(List<PendingCommand> commands) {
+    void requeue(List<PendingCommand> commands) {
         for (int i = commands.size() - 1; i >= 0; i--) {
-            if (!commands.get(i).isAnswered()) {
+            if (!commands.get(i).isCompleted()) {
                 waiting.addFirst(commands.get(i));
             }
         }
     }
 
     /** Sets the reason to report for commands that time out. Pass an empty string after a batch has been stored. */
-    void setLastRefusal(String reason) {
-        lastRefusal = reason;
+    void setLastRejection(String reason) {
+        lastRejection = reason;
     }
 
     /**
@@ -80,16 +80,16 @@ final class CommandQueue {
      * commands are failed instead, so the result may be empty.
      */
     List<PendingCommand> takeBatch(SuspendAwareInstant now) {
-        Duration waitMax = waitMax(now);
-        SuspendAwareInstant lastStored = progress.lastStored();
+        Duration waitMax = queueTimeout(now);
+        SuspendAwareInstant lastStored = timeoutPolicy.lastBatchStoredAt();
         List<PendingCommand> batch = new ArrayList<>();
         int bytes = 0;
-        while (!waiting.isEmpty() && (batch.isEmpty() || fits(waiting.element(), batch, bytes))) {
-            PendingCommand next = waiting.remove().since(lastStored);
-            if (next.isLate(now, waitMax)) {
-                failLate(next, now);
+        while (!waiting.isEmpty() && (batch.isEmpty() || fitsInBatch(waiting.element(), batch, bytes))) {
+            PendingCommand next = waiting.remove().withArrivalNotBefore(lastStored);
+            if (next.isTimedOut(now, waitMax)) {
+                failWithTimeout(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
-                next.fail(refusal.get().map(NotAppendedException::new).orElseGet(CommandAbandonedException::new));
+                next.fail(rejectionReason.get().map(NotAppendedException::new).orElseGet(CommandAbandonedException::new));
             } else {
                 bytes += next.command().size();
                 batch.add(next);
@@ -98,21 +98,21 @@ final class CommandQueue {
         return batch;
     }
 
-    private static boolean fits(PendingCommand next, List<PendingCommand> batch, int bytes) {
+    private static boolean fitsInBatch(PendingCommand next, List<PendingCommand> batch, int bytes) {
         return batch.size() < BATCH_COMMANDS_MAX
                 && bytes + next.command().size() <= BATCH_BYTES_MAX
-                && next.mayShareABatchWith(batch.get(0));
+                && next.canShareBatchWith(batch.get(0));
     }
 
-    void expireLate(SuspendAwareInstant now) {
-        Duration waitMax = waitMax(now);
-        SuspendAwareInstant lastStored = progress.lastStored();
-        waiting.removeIf(each -> {
-            boolean isLate = each.since(lastStored).isLate(now, waitMax);
-            if (isLate) {
-                failLate(each, now);
+    void failTimedOutCommands(SuspendAwareInstant now) {
+        Duration waitMax = queueTimeout(now);
+        SuspendAwareInstant lastStored = timeoutPolicy.lastBatchStoredAt();
+        waiting.removeIf(command -> {
+            boolean isTimedOut = command.withArrivalNotBefore(lastStored).isTimedOut(now, waitMax);
+            if (isTimedOut) {
+                failWithTimeout(command, now);
             }
-            return isLate;
+            return isTimedOut;
         });
     }
 
@@ -125,14 +125,14 @@ final class CommandQueue {
      * Returns how long a command may stay queued. Time without a leader before the command arrived also counts, so that
      * a load balancer that tries each node in turn gets a response before its client gives up.
      */
-    private Duration waitMax(SuspendAwareInstant now) {
-        boolean isShort = leaderless.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
-        return isShort ? WAIT_WITHOUT_LEADER_MIN : progress.timeout(now);
+    private Duration queueTimeout(SuspendAwareInstant now) {
+        boolean shouldFailFast = timeWithoutLeader.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
+        return shouldFailFast ? WAIT_WITHOUT_LEADER_MIN : timeoutPolicy.currentTimeout(now);
     }
 
-    private void failLate(PendingCommand late, SuspendAwareInstant now) {
-        late.fail(new NotAppendedException(
-                "it waited " + late.arrived().until(now).toSeconds() + " s"
-                        + (lastRefusal.isEmpty() ? " for earlier pushes" : ": " + lastRefusal)));
+    private void failWithTimeout(PendingCommand command, SuspendAwareInstant now) {
+        command.fail(new NotAppendedException(
+                "it waited " + command.arrivedAt().until(now).toSeconds() + " s"
+                        + (lastRejection.isEmpty() ? " for earlier pushes" : ": " + lastRejection)));
     }
 }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandTimeoutPolicy {
     /** After this long without commands, an earlier failure no longer indicates that the log is stalled. */
-    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration IDLE_THRESHOLD = Duration.ofSeconds(1);
 
     /**
      * The extra time that a batch gets while the log is growing, because it may be queued behind other nodes' batches.
      * The extension is bounded because the connection to the leader may be broken, and because the leader deduplicates
-     * retries only for {@link RaftSettings#retriedFor}.
+     * retries only for {@link RaftSettings#retryPeriod}.
      */
-    static final Duration BEHIND_OTHERS = RaftSettings.TRY_TIMEOUT_MAX;
+    static final Duration TIMEOUT_EXTENSION = RaftSettings.ATTEMPT_TIMEOUT_MAX;
 
     private final Duration timeout;
     private final Predicate<Duration> wasPausedWithin;
@@ -28,7 +28,7 @@ final class CommandTimeoutPolicy {
     private @Nullable SuspendAwareInstant lastGrowth;
     private SuspendAwareInstant lastBusy;
     private SuspendAwareInstant busySince;
-    private SuspendAwareInstant lastStored;
+    private SuspendAwareInstant lastBatchStoredAt;
 
     /**
      * Creates the policy.
@@ -41,24 +41,24 @@ final class CommandTimeoutPolicy {
         this.wasPausedWithin = wasPausedWithin;
         lastBusy = now;
         busySince = now;
-        lastStored = now;
+        lastBatchStoredAt = now;
     }
 
     /**
      * Records a new command, and returns the time from which its timeout counts. Time that the command has already
      * waited counts only for the period in which other commands were waiting for the log.
      */
-    synchronized SuspendAwareInstant arrival(SuspendAwareInstant now, Duration waited) {
-        if (lastBusy.until(now).compareTo(IDLE) > 0) {
+    synchronized SuspendAwareInstant recordArrival(SuspendAwareInstant now, Duration waited) {
+        if (lastBusy.until(now).compareTo(IDLE_THRESHOLD) > 0) {
             busySince = now;
             appliedIndex = -1;
         }
         lastBusy = now;
-        return now.minus(waited).orLater(busySince);
+        return now.minus(waited).max(busySince);
     }
 
     /** Records that commands are still pending, along with this node's applied log index. */
-    synchronized void busy(SuspendAwareInstant now, long index) {
+    synchronized void recordBusy(SuspendAwareInstant now, long index) {
         lastBusy = now;
         if (appliedIndex >= 0 && index > appliedIndex) {
             lastGrowth = now;
@@ -66,18 +66,18 @@ final class CommandTimeoutPolicy {
         appliedIndex = index;
     }
 
-    /** Returns how long a command may wait since its arrival, or since {@link #lastStored} if that is later. */
-    synchronized Duration timeout(SuspendAwareInstant now) {
-        Duration longer = timeout.plus(BEHIND_OTHERS);
-        boolean grows = lastGrowth != null && lastGrowth.until(now).compareTo(timeout) < 0;
-        return grows && !wasPausedWithin.test(longer) ? longer : timeout;
+    /** Returns how long a command may wait since its arrival, or since {@link #lastBatchStoredAt} if that is later. */
+    synchronized Duration currentTimeout(SuspendAwareInstant now) {
+        Duration extended = timeout.plus(TIMEOUT_EXTENSION);
+        boolean isLogGrowing = lastGrowth != null && lastGrowth.until(now).compareTo(timeout) < 0;
+        return isLogGrowing && !wasPausedWithin.test(extended) ? extended : timeout;
     }
 
-    synchronized void stored(SuspendAwareInstant now) {
-        lastStored = now;
+    synchronized void recordBatchStored(SuspendAwareInstant now) {
+        lastBatchStoredAt = now;
     }
 
-    synchronized SuspendAwareInstant lastStored() {
-        return lastStored;
+    synchronized SuspendAwareInstant lastBatchStoredAt() {
+        return lastBatchStoredAt;
     }
 }

@@ -46,13 +46,13 @@ public final class EntryAppender implements AutoCloseable {
     static final int IN_FLIGHT_MAX = 4;
 
     private static final Duration LINGER_PER_BATCH = Duration.ofMillis(5);
-    private static final ProposeResult NOT_LEADING = new ProposeResult.NotAppended("the leader has changed");
-    private static final ProposeResult FORGOTTEN = new ProposeResult.Unknown("the leader no longer has the result");
+    private static final ProposeResult LEADER_CHANGED = new ProposeResult.NotAppended("the leader has changed");
+    private static final ProposeResult RESULT_EVICTED = new ProposeResult.Unknown("the leader no longer has the result");
 
     private final LeaderLog log;
-    private final Function<Proposal, Optional<ProposeResult.Refused>> checks;
+    private final Function<Proposal, Optional<ProposeResult.Refused>> preconditions;
     private final BatchResultCache results;
-    private final BooleanSupplier sharing;
+    private final BooleanSupplier canMergeBatches;
     private final ByteString clientId = Proposal.newClientId();
     private final LongAdder commits = new LongAdder();
     private final LongAdder commitNanos = new LongAdder();
@@ -60,7 +60,7 @@ public final class EntryAppender implements AutoCloseable {
     /** Only this thread uses the fields below. */
     private final SingleThreadExecutor thread = new SingleThreadExecutor("propose");
 
-    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_BATCH, System::nanoTime, thread::later);
+    private final LingerPolicy linger = new LingerPolicy(LINGER_PER_BATCH, System::nanoTime, thread::schedule);
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
     /** The current term's batches that are queued, are in flight, or have an unknown result. */
@@ -71,48 +71,48 @@ public final class EntryAppender implements AutoCloseable {
     private int inFlight;
 
     private record Attempt(
-            Proposal batch, int commands, SuspendAwareInstant arrived, CompletableFuture<ProposeResult> result) {}
+            Proposal batch, int commandCount, SuspendAwareInstant arrivedAt, CompletableFuture<ProposeResult> result) {}
 
     /**
      * Creates the appender.
      *
-     * @param checks returns the reason to reject a batch, as {@link AppendPreconditions#refusal} does
-     * @param sharing returns true if all members can read entries that contain several batches
+     * @param preconditions returns the reason to reject a batch, as {@link AppendPreconditions#checkBatch} does
+     * @param canMergeBatches returns true if all members can read entries that contain several batches
      */
     public EntryAppender(
             LeaderLog log,
-            Function<Proposal, Optional<ProposeResult.Refused>> checks,
+            Function<Proposal, Optional<ProposeResult.Refused>> preconditions,
             BatchResultCache results,
-            BooleanSupplier sharing) {
+            BooleanSupplier canMergeBatches) {
         this.log = log;
-        this.checks = checks;
+        this.preconditions = preconditions;
         this.results = results;
-        this.sharing = sharing;
+        this.canMergeBatches = canMergeBatches;
     }
 
     /** Appends a batch asynchronously. The returned future never completes exceptionally. */
     public CompletableFuture<ProposeResult> append(Proposal batch) {
-        Optional<ProposeResult.Refused> refusal = checks.apply(batch);
+        Optional<ProposeResult.Refused> refusal = preconditions.apply(batch);
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(refusal.get());
         }
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-        long arrivedIn = log.term();
-        SuspendAwareInstant arrived = SuspendAwareInstant.now();
+        long arrivalTerm = log.term();
+        SuspendAwareInstant arrivedAt = SuspendAwareInstant.now();
         if (!thread.run(
-                () -> Futures.whenDone(accept(batch, arrived, arrivedIn), (done, never) -> result.complete(done)))) {
+                () -> Futures.whenDone(enqueueBatch(batch, arrivedAt, arrivalTerm), (response, unused) -> result.complete(response)))) {
             result.complete(new ProposeResult.NotAppended("this node is stopping"));
         }
         return result;
     }
 
     /** Returns the number of entries that this node has appended and applied. */
-    public long commits() {
+    public long commitCount() {
         return commits.sum();
     }
 
     /** Returns the total latency, from append to apply, of all entries that this node has committed. */
-    public Duration commitTime() {
+    public Duration totalCommitTime() {
         return Duration.ofNanos(commitNanos.sum());
     }
 
@@ -121,10 +121,10 @@ public final class EntryAppender implements AutoCloseable {
         thread.close();
     }
 
-    private CompletableFuture<ProposeResult> accept(Proposal batch, SuspendAwareInstant arrived, long arrivedIn) {
-        refuseOverdue();
-        if (!checkLeadership() || arrivedIn != term) {
-            return CompletableFuture.completedFuture(NOT_LEADING);
+    private CompletableFuture<ProposeResult> enqueueBatch(Proposal batch, SuspendAwareInstant arrivedAt, long arrivalTerm) {
+        rejectOverdueBatches();
+        if (!checkLeadership() || arrivalTerm != term) {
+            return CompletableFuture.completedFuture(LEADER_CHANGED);
         }
         Optional<ProposeResult> applied = results.find(batch.id());
         if (applied.isPresent()) {
@@ -132,10 +132,10 @@ public final class EntryAppender implements AutoCloseable {
         }
         Attempt attempt = attempts.get(batch.id());
         if (attempt == null) {
-            attempt = new Attempt(batch, CommandCodec.countCommands(batch.entry()), arrived, new CompletableFuture<>());
+            attempt = new Attempt(batch, CommandCodec.countCommands(batch.entry()), arrivedAt, new CompletableFuture<>());
             attempts.put(batch.id(), attempt);
             waiting.add(attempt);
-            appendMore();
+            appendReadyBatches();
         }
         return attempt.result;
     }
@@ -145,55 +145,55 @@ public final class EntryAppender implements AutoCloseable {
      * lost.
      */
     private boolean checkLeadership() {
-        long now = log.term();
-        boolean leads = log.isReadyLeader();
-        if (now != term || !leads) {
-            waiting.forEach(attempt -> end(attempt, NOT_LEADING));
+        long currentTerm = log.term();
+        boolean isLeader = log.isReadyLeader();
+        if (currentTerm != term || !isLeader) {
+            waiting.forEach(attempt -> completeAttempt(attempt, LEADER_CHANGED));
             waiting.clear();
         }
-        if (now != term) {
+        if (currentTerm != term) {
             attempts.clear();
             inFlight = 0; // Ratis may never complete the appends of an earlier term
 
-            term = now;
+            term = currentTerm;
         }
-        return leads;
+        return isLeader;
     }
 
     /**
      * Rejects the batches that have been queued for too long. Their senders may have given up, and a stalled log must
      * not fill the heap. A sender that is still waiting retries.
      */
-    private void refuseOverdue() {
-        while (!waiting.isEmpty() && waiting.element().arrived.isPast(RaftSettings.TRY_TIMEOUT)) {
-            end(waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
+    private void rejectOverdueBatches() {
+        while (!waiting.isEmpty() && waiting.element().arrivedAt.hasElapsed(RaftSettings.ATTEMPT_TIMEOUT)) {
+            completeAttempt(waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
         }
     }
 
-    private void appendMore() {
-        refuseOverdue();
+    private void appendReadyBatches() {
+        rejectOverdueBatches();
         while (checkLeadership() && !waiting.isEmpty() && inFlight < IN_FLIGHT_MAX) {
-            boolean isShared = sharing.getAsBoolean();
-            if (isShared && !isLarge(waiting.getLast()) && linger.holds(waiting.size(), inFlight, this::appendMore)) {
+            boolean canMerge = canMergeBatches.getAsBoolean();
+            if (canMerge && !isLargeBatch(waiting.getLast()) && linger.shouldLinger(waiting.size(), inFlight, this::appendReadyBatches)) {
                 return;
             }
-            appendEntry(nextBatches(isShared ? CommandQueue.BATCH_BYTES_MAX : 0));
+            appendEntry(takeBatches(canMerge ? CommandQueue.BATCH_BYTES_MAX : 0));
         }
     }
 
-    private static boolean isLarge(Attempt attempt) {
-        return attempt.batch.unpackedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
-                || attempt.commands >= LingerPolicy.ENOUGH_COMMANDS;
+    private static boolean isLargeBatch(Attempt attempt) {
+        return attempt.batch.uncompressedBytes() > CommandQueue.BATCH_BYTES_MAX / 2
+                || attempt.commandCount >= LingerPolicy.FULL_BATCH_COMMANDS;
     }
 
     /** Dequeues the first batch, and as many following batches as fit into {@code bytesMax}. */
-    private List<Attempt> nextBatches(int bytesMax) {
+    private List<Attempt> takeBatches(int bytesMax) {
         List<Attempt> next = new ArrayList<>();
         long bytes = 0;
         do {
-            bytes += waiting.element().batch.unpackedBytes();
+            bytes += waiting.element().batch.uncompressedBytes();
             next.add(waiting.remove());
-        } while (!waiting.isEmpty() && bytes + waiting.element().batch.unpackedBytes() <= bytesMax);
+        } while (!waiting.isEmpty() && bytes + waiting.element().batch.uncompressedBytes() <= bytesMax);
         return next;
     }
 
@@ -204,45 +204,45 @@ public final class EntryAppender implements AutoCloseable {
                 : new Proposal(
                         new Proposal.Id(clientId, ++lastCallId),
                         CommandCodec.merge(batches.stream().map(Attempt::batch).toList()));
-        long begun = System.nanoTime();
-        long appendedIn = term;
+        long startNanos = System.nanoTime();
+        long appendTerm = term;
         inFlight++;
-        linger.sent();
+        linger.recordBatchSent();
         Futures.whenDone(log.append(entry), (index, failure) -> {
             if (failure == null) {
                 commits.increment();
-                commitNanos.add(System.nanoTime() - begun);
+                commitNanos.add(System.nanoTime() - startNanos);
             }
-            thread.run(() -> settle(batches, appendedIn, failure));
+            thread.run(() -> onAppendCompleted(batches, appendTerm, failure));
         });
     }
 
-    private void settle(List<Attempt> batches, long appendedIn, @Nullable Throwable failure) {
-        if (appendedIn == term) {
+    private void onAppendCompleted(List<Attempt> batches, long appendTerm, @Nullable Throwable failure) {
+        if (appendTerm == term) {
             inFlight--;
         }
-        linger.ended(
-                batches.size(), batches.stream().mapToInt(Attempt::commands).sum(), waiting.size());
+        linger.recordBatchCompleted(
+                batches.size(), batches.stream().mapToInt(Attempt::commandCount).sum(), waiting.size());
         for (Attempt attempt : batches) {
-            end(
+            completeAttempt(
                     attempt,
                     failure == null
-                            ? results.find(attempt.batch.id()).orElse(FORGOTTEN)
-                            : failed(Futures.cause(failure)));
+                            ? results.find(attempt.batch.id()).orElse(RESULT_EVICTED)
+                            : toFailureResult(Futures.unwrap(failure)));
         }
-        appendMore();
+        appendReadyBatches();
     }
 
-    private void end(Attempt attempt, ProposeResult result) {
+    private void completeAttempt(Attempt attempt, ProposeResult result) {
         if (!(result instanceof ProposeResult.Unknown)) {
             attempts.remove(attempt.batch.id(), attempt);
         }
         attempt.result.complete(result);
     }
 
-    private static ProposeResult failed(Throwable cause) {
+    private static ProposeResult toFailureResult(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
-        return isBeforeAppending(cause) ? new ProposeResult.NotAppended(reason) : new ProposeResult.Unknown(reason);
+        return isThrownBeforeAppend(cause) ? new ProposeResult.NotAppended(reason) : new ProposeResult.Unknown(reason);
     }
 
     /**
@@ -250,7 +250,7 @@ public final class EntryAppender implements AutoCloseable {
      * {@code NotLeaderException}, which a leader that steps down returns for entries that it has appended, nor of
      * {@code ResourceUnavailableException}, which is also thrown after appending.
      */
-    private static boolean isBeforeAppending(Throwable cause) {
+    private static boolean isThrownBeforeAppend(Throwable cause) {
         return cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException
                 || cause instanceof ServerNotReadyException

@@ -28,74 +28,74 @@ final class LingerPolicy {
     static final Duration SATURATED_WAIT_MAX = Duration.ofMillis(50);
 
     /** The number of commands at which a batch justifies its own log entry, and is sent without lingering. */
-    static final int ENOUGH_COMMANDS = 24;
+    static final int FULL_BATCH_COMMANDS = 24;
 
-    private final long nanosEach;
+    private final long nanosPerItem;
     private final LongSupplier nanoTime;
     private final BiConsumer<Duration, Runnable> timer;
-    private int expected;
-    private long expectedUntil;
+    private int expectedItems;
+    private long lingerUntil;
     private long sentAt;
     private long timerAt;
 
     /**
      * Creates the policy.
      *
-     * @param each the linger time per item of the previous batch, if that batch was small
+     * @param lingerPerItem the linger time per item of the previous batch, if that batch was small
      * @param timer runs an action on the calling thread after a delay
      */
-    LingerPolicy(Duration each, LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
-        this.nanosEach = each.toNanos();
+    LingerPolicy(Duration lingerPerItem, LongSupplier nanoTime, BiConsumer<Duration, Runnable> timer) {
+        this.nanosPerItem = lingerPerItem.toNanos();
         this.nanoTime = nanoTime;
         this.timer = timer;
         this.timerAt = nanoTime.getAsLong();
         this.sentAt = timerAt;
     }
 
-    void sent() {
+    void recordBatchSent() {
         sentAt = nanoTime.getAsLong();
     }
 
     /**
      * Records a completed batch, which determines how long the next batch lingers.
      *
-     * @param count the number of items in the batch
-     * @param commands the total number of commands in those items
-     * @param waiting the number of items that are already queued for the next batch
+     * @param itemCount the number of items in the batch
+     * @param commandCount the total number of commands in those items
+     * @param queuedItems the number of items that are already queued for the next batch
      */
-    void ended(int count, int commands, int waiting) {
-        expected = waiting + count;
-        long wait = commands < SATURATED_COMMANDS
-                ? Math.min(count * nanosEach, WAIT_MAX.toNanos())
-                : Math.min(commands * SATURATED_PER_COMMAND.toNanos(), SATURATED_WAIT_MAX.toNanos());
-        expectedUntil = nanoTime.getAsLong() + wait;
+    void recordBatchCompleted(int itemCount, int commandCount, int queuedItems) {
+        expectedItems = queuedItems + itemCount;
+        long wait = commandCount < SATURATED_COMMANDS
+                ? Math.min(itemCount * nanosPerItem, WAIT_MAX.toNanos())
+                : Math.min(commandCount * SATURATED_PER_COMMAND.toNanos(), SATURATED_WAIT_MAX.toNanos());
+        lingerUntil = nanoTime.getAsLong() + wait;
     }
 
     /**
      * Returns whether the next batch should wait for more items. If so, {@code retry} runs at the end of the wait or
      * earlier.
      *
-     * @param waiting the number of items queued for the next batch
+     * @param queuedItems the number of items queued for the next batch
      * @param inFlight the number of batches in flight
      */
-    boolean holds(int waiting, int inFlight, Runnable retry) {
-        if (inFlight == 0 && waiting >= expected) {
+    boolean shouldLinger(int queuedItems, int inFlight, Runnable retry) {
+        if (inFlight == 0 && queuedItems >= expectedItems) {
             return false;
         }
         long now = nanoTime.getAsLong();
-        long until = inFlight > 0 ? sentAt + OVERLAP_AFTER.toNanos() : expectedUntil;
-        if (until - now <= 0) {
+        long deadline = inFlight > 0 ? sentAt + OVERLAP_AFTER.toNanos() : lingerUntil;
+        if (deadline - now <= 0) {
             return false;
         }
-        if (timerAt - now <= 0 || until - timerAt < 0) {
-            timerAt = until;
-            timer.accept(Duration.ofNanos(until - now), retry);
+        if (timerAt - now <= 0 || deadline - timerAt < 0) {
+            timerAt = deadline;
+            timer.accept(Duration.ofNanos(deadline - now), retry);
         }
         return true;
     }
 
     /** Returns the number of queued items at which the next batch stops lingering. */
-    int expected() {
-        return expected;
+    int expectedItems() {
+        return expectedItems;
     }
 }

@@ -12,24 +12,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class LogFormatRecorder {
     private final ClusterLogFormat format;
-    private final BarrierAppender markers;
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    private final BarrierAppender barriers;
+    private final AtomicBoolean isInFlight = new AtomicBoolean();
 
-    public LogFormatRecorder(ClusterLogFormat format, BarrierAppender markers) {
+    public LogFormatRecorder(ClusterLogFormat format, BarrierAppender barriers) {
         this.format = format;
-        this.markers = markers;
+        this.barriers = barriers;
     }
 
     /**
      * Appends an empty entry if this node is the leader and the cluster's log format is not yet recorded. After a
      * failure, the next call retries.
      */
-    public void record() {
-        if (format.isUnrecorded() && isUnderWay.compareAndSet(false, true)) {
+    public void recordIfNeeded() {
+        if (format.hasUnrecordedUpgrade() && isInFlight.compareAndSet(false, true)) {
             // Ratis may never respond if the term ends.
             Futures.whenDone(
-                    markers.append().orTimeout(RaftSettings.TRY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-                    (index, failure) -> isUnderWay.set(false));
+                    barriers.append().orTimeout(RaftSettings.ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
+                    (index, failure) -> isInFlight.set(false));
         }
     }
 }

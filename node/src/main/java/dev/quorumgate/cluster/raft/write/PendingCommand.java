@@ -12,37 +12,37 @@ import java.util.function.BooleanSupplier;
  *
  * @param isWanted returns false once the command must no longer be appended, for example because its client has
  *     disconnected
- * @param alone true if the command must not share a batch with other commands
+ * @param needsOwnBatch true if the command must not share a batch with other commands
  */
 record PendingCommand(
         EncodedCommand command,
-        SuspendAwareInstant arrived,
+        SuspendAwareInstant arrivedAt,
         BooleanSupplier isWanted,
         CompletableFuture<Outcome> outcome,
-        boolean alone) {
+        boolean needsOwnBatch) {
     /** Returns a copy of this command that must be sent in a separate batch. */
-    PendingCommand onItsOwn() {
-        return new PendingCommand(command, arrived, isWanted, outcome, true);
+    PendingCommand withOwnBatch() {
+        return new PendingCommand(command, arrivedAt, isWanted, outcome, true);
     }
 
     /** Returns a copy of this command whose timeout starts no earlier than the given time. */
-    PendingCommand since(SuspendAwareInstant moment) {
-        return new PendingCommand(command, arrived.orLater(moment), isWanted, outcome, alone);
+    PendingCommand withArrivalNotBefore(SuspendAwareInstant earliest) {
+        return new PendingCommand(command, arrivedAt.max(earliest), isWanted, outcome, needsOwnBatch);
     }
 
-    boolean mayShareABatchWith(PendingCommand other) {
-        return !alone && !other.alone;
+    boolean canShareBatchWith(PendingCommand other) {
+        return !needsOwnBatch && !other.needsOwnBatch;
     }
 
-    boolean isAnswered() {
+    boolean isCompleted() {
         return outcome.isDone();
     }
 
-    boolean isLate(SuspendAwareInstant now, Duration timeout) {
-        return arrived.until(now).compareTo(timeout) >= 0;
+    boolean isTimedOut(SuspendAwareInstant now, Duration timeout) {
+        return arrivedAt.until(now).compareTo(timeout) >= 0;
     }
 
-    void fail(RuntimeException why) {
-        outcome.completeExceptionally(why);
+    void fail(RuntimeException cause) {
+        outcome.completeExceptionally(cause);
     }
 }

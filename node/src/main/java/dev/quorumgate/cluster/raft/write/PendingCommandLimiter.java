@@ -15,10 +15,10 @@ final class PendingCommandLimiter {
      * holds the metric families. As in parsing, the budget is overcommitted so that a few large pushes can run
      * concurrently.
      */
-    private static final int BORROWED_TIMES = 4;
+    private static final int OVERCOMMIT_FACTOR = 4;
 
     private final long bytesMax;
-    private final AtomicInteger heldCommands = new AtomicInteger();
+    private final AtomicInteger pendingCount = new AtomicInteger();
     private final AtomicLong smallBytes = new AtomicLong();
     private final AtomicLong largeBytes = new AtomicLong();
 
@@ -32,24 +32,24 @@ final class PendingCommandLimiter {
     }
 
     /** Counts a command against the limits until it completes, or fails it immediately if it would exceed a limit. */
-    void hold(PendingCommand held) {
-        int bytes = Math.max(held.command().size(), held.command().unpackedBytes() / BORROWED_TIMES);
+    void admitOrFail(PendingCommand pending) {
+        int bytes = Math.max(pending.command().size(), pending.command().uncompressedBytes() / OVERCOMMIT_FACTOR);
         // Small commands are counted separately, so that large commands cannot crowd them out.
-        AtomicLong ofItsSize = bytes <= SMALL_BYTES ? smallBytes : largeBytes;
-        Futures.whenDone(held.outcome(), (done, failure) -> {
-            heldCommands.decrementAndGet();
-            ofItsSize.addAndGet(-bytes);
+        AtomicLong sizeClassBytes = bytes <= SMALL_BYTES ? smallBytes : largeBytes;
+        Futures.whenDone(pending.outcome(), (outcome, failure) -> {
+            pendingCount.decrementAndGet();
+            sizeClassBytes.addAndGet(-bytes);
         });
-        int commandsNow = heldCommands.incrementAndGet();
-        long bytesNow = ofItsSize.addAndGet(bytes);
-        if (commandsNow > COMMANDS_MAX
-                || (bytesNow > bytes && (bytes <= SMALL_BYTES ? bytesNow : bytes()) > bytesMax)) {
-            held.fail(new NotAppendedException("this node is already holding " + (commandsNow - 1)
-                    + " other pushes with " + (bytes() - bytes) + " bytes"));
+        int newCount = pendingCount.incrementAndGet();
+        long newBytes = sizeClassBytes.addAndGet(bytes);
+        if (newCount > COMMANDS_MAX
+                || (newBytes > bytes && (bytes <= SMALL_BYTES ? newBytes : pendingBytes()) > bytesMax)) {
+            pending.fail(new NotAppendedException("this node is already holding " + (newCount - 1)
+                    + " other pushes with " + (pendingBytes() - bytes) + " bytes"));
         }
     }
 
-    long bytes() {
+    long pendingBytes() {
         return smallBytes.get() + largeBytes.get();
     }
 }

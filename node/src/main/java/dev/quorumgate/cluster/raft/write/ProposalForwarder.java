@@ -29,85 +29,85 @@ public final class ProposalForwarder implements Batcher.Sender {
     /**
      * The delay before relaying again after a relay member could not reach the leader either, as during an election.
      */
-    private static final Duration RELAY_PAUSE = Duration.ofMillis(250);
+    private static final Duration RELAY_BACKOFF = Duration.ofMillis(250);
 
     /** The timeout of the probe that checks whether a relay member is reachable. */
-    private static final Duration GREETING = Duration.ofSeconds(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final PeerLink link;
-    private final Supplier<String> whyNotStarted;
-    private final Supplier<StateView> latest;
-    private final Supplier<FencingState> participation;
+    private final Supplier<String> notStartedReason;
+    private final Supplier<StateView> latestView;
+    private final Supplier<FencingState> fencingState;
 
     /** Null until Raft has started. */
-    private volatile @Nullable Local local;
+    private volatile @Nullable LocalRaft localRaft;
 
     /**
      * The attempts in flight to other nodes, each mapped to the leader that it was sent to, or to empty if it was
      * relayed.
      */
-    private final Map<CompletableFuture<ProposeResult>, Optional<Member>> underWay = new ConcurrentHashMap<>();
+    private final Map<CompletableFuture<ProposeResult>, Optional<Member>> remoteAttempts = new ConcurrentHashMap<>();
 
     /** The most recently known leader, which is the last choice for a relay. */
     private Optional<Member> lastLeader = Optional.empty();
 
     /** The index of the member that relays batches. Advances after a failure. */
-    private final AtomicInteger relay = new AtomicInteger();
+    private final AtomicInteger relayIndex = new AtomicInteger();
 
-    private volatile @Nullable SuspendAwareInstant relayRefused;
+    private volatile @Nullable SuspendAwareInstant relayRejectedAt;
 
-    private record Local(RatisDivision division, EntryAppender appender, Supplier<Duration> leaderless) {}
+    private record LocalRaft(RatisDivision division, EntryAppender appender, Supplier<Duration> timeWithoutLeader) {}
 
     /**
      * Creates the forwarder.
      *
-     * @param whyNotStarted supplies the reason with which batches are rejected until {@link #open} is called
+     * @param notStartedReason supplies the reason with which batches are rejected until {@link #start} is called
      */
     public ProposalForwarder(
             PeerLink link,
-            Supplier<String> whyNotStarted,
-            Supplier<StateView> latest,
-            Supplier<FencingState> participation) {
-        this.participation = participation;
-        this.latest = latest;
+            Supplier<String> notStartedReason,
+            Supplier<StateView> latestView,
+            Supplier<FencingState> fencingState) {
+        this.fencingState = fencingState;
+        this.latestView = latestView;
         this.link = link;
-        this.whyNotStarted = whyNotStarted;
+        this.notStartedReason = notStartedReason;
     }
 
     /**
      * Starts delivering batches. Call this once Raft is running.
      *
-     * @param leaderless supplies how long this node has been without a known leader
+     * @param timeWithoutLeader supplies how long this node has been without a known leader
      */
-    public void open(RatisDivision division, EntryAppender appender, Supplier<Duration> leaderless) {
-        local = new Local(division, appender, leaderless);
+    public void start(RatisDivision division, EntryAppender appender, Supplier<Duration> timeWithoutLeader) {
+        localRaft = new LocalRaft(division, appender, timeWithoutLeader);
     }
 
     @Override
     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
-        Local raft = local;
+        LocalRaft raft = localRaft;
         if (raft == null) {
-            return CompletableFuture.completedFuture(new ProposeResult.NotAppended(whyNotStarted.get()));
+            return CompletableFuture.completedFuture(new ProposeResult.NotAppended(notStartedReason.get()));
         }
-        Optional<Member> leader = usableLeader(raft);
+        Optional<Member> leader = findUsableLeader(raft);
         if (leader.isEmpty()) {
-            return relay(raft.division, proposal, timeout);
+            return relayThroughPeer(raft.division, proposal, timeout);
         }
         lastLeader = leader;
         return leader.get().id().equals(raft.division.self())
                 ? raft.appender.append(proposal)
-                : watched(leader, link.propose(leader.get(), proposal, false, timeout));
+                : trackRemoteAttempt(leader, link.propose(leader.get(), proposal, false, timeout));
     }
 
     /**
      * Returns the known leader, or empty if the leader is unreachable or this node has fenced itself. A fenced node may
      * be unable to persist a new term, so its known leader may be stale.
      */
-    private Optional<Member> usableLeader(Local raft) {
-        FencingState now = participation.get();
+    private Optional<Member> findUsableLeader(LocalRaft raft) {
+        FencingState fencing = fencingState.get();
         return raft.division
                 .leaderIfRunning()
-                .filter(leader -> !now.isAside() && !now.unreachable().contains(leader.id()));
+                .filter(leader -> !fencing.isFenced() && !fencing.unreachable().contains(leader.id()));
     }
 
     /**
@@ -115,9 +115,9 @@ public final class ProposalForwarder implements Batcher.Sender {
      * attempts do not, because a timer per batch would wake another thread.
      */
     @Override
-    public void endOverdue(CompletableFuture<ProposeResult> attempt) {
-        if (!underWay.containsKey(attempt)) {
-            attempt.complete(new ProposeResult.Unknown(participation
+    public void timeOutAttempt(CompletableFuture<ProposeResult> attempt) {
+        if (!remoteAttempts.containsKey(attempt)) {
+            attempt.complete(new ProposeResult.Unknown(fencingState
                     .get()
                     .cause()
                     .map(cause -> "this node is the leader, and " + cause)
@@ -130,14 +130,14 @@ public final class ProposalForwarder implements Batcher.Sender {
      * aborts relayed attempts once a leader is known again.
      */
     @Override
-    public void check() {
-        Local raft = local;
-        if (raft == null || underWay.isEmpty()) {
+    public void abortStaleAttempts() {
+        LocalRaft raft = localRaft;
+        if (raft == null || remoteAttempts.isEmpty()) {
             return;
         }
-        Optional<Member> leader = usableLeader(raft);
-        underWay.forEach((result, leaderThen) -> {
-            if (!leader.equals(leaderThen)) {
+        Optional<Member> leader = findUsableLeader(raft);
+        remoteAttempts.forEach((result, targetLeader) -> {
+            if (!leader.equals(targetLeader)) {
                 result.complete(new ProposeResult.Unknown("the leader changed or is no longer reachable"));
             }
         });
@@ -145,63 +145,63 @@ public final class ProposalForwarder implements Batcher.Sender {
 
     /** Cancels the attempt only if it was sent to another node. A local attempt may already be in this node's log. */
     @Override
-    public void withdraw(CompletableFuture<ProposeResult> attempt) {
-        if (underWay.containsKey(attempt)) {
+    public void cancelAttempt(CompletableFuture<ProposeResult> attempt) {
+        if (remoteAttempts.containsKey(attempt)) {
             attempt.cancel(false);
         }
     }
 
     @Override
-    public Duration leaderless() {
-        Local raft = local;
-        return raft == null ? Duration.ZERO : raft.leaderless.get();
+    public Duration timeWithoutLeader() {
+        LocalRaft raft = localRaft;
+        return raft == null ? Duration.ZERO : raft.timeWithoutLeader.get();
     }
 
     @Override
     public long appliedIndex() {
-        return latest.get().position().appliedIndex();
+        return latestView.get().position().appliedIndex();
     }
 
     @Override
     public int logFormat() {
-        return latest.get().format();
+        return latestView.get().logFormat();
     }
 
-    private CompletableFuture<ProposeResult> watched(Optional<Member> leader, CompletableFuture<ProposeResult> result) {
-        underWay.put(result, leader);
-        Futures.whenDone(result, (done, failure) -> underWay.remove(result));
+    private CompletableFuture<ProposeResult> trackRemoteAttempt(Optional<Member> leader, CompletableFuture<ProposeResult> result) {
+        remoteAttempts.put(result, leader);
+        Futures.whenDone(result, (response, failure) -> remoteAttempts.remove(result));
         return result;
     }
 
-    private CompletableFuture<ProposeResult> relay(RatisDivision division, Proposal proposal, Duration timeout) {
+    private CompletableFuture<ProposeResult> relayThroughPeer(RatisDivision division, Proposal proposal, Duration timeout) {
         ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node has no known leader");
-        List<Member> others = division.voters().stream()
+        List<Member> peers = division.voters().stream()
                 .filter(voter -> !voter.id().equals(division.self()))
                 .sorted(Comparator.comparing(voter -> lastLeader.equals(Optional.of(voter))))
                 .toList();
-        SuspendAwareInstant refused = relayRefused;
-        if (others.isEmpty() || (refused != null && !refused.isPast(RELAY_PAUSE))) {
+        SuspendAwareInstant rejectedAt = relayRejectedAt;
+        if (peers.isEmpty() || (rejectedAt != null && !rejectedAt.hasElapsed(RELAY_BACKOFF))) {
             return CompletableFuture.completedFuture(noLeader);
         }
-        int chosen = relay.get();
-        Member other = others.get(Math.floorMod(chosen, others.size()));
+        int peerIndex = relayIndex.get();
+        Member peer = peers.get(Math.floorMod(peerIndex, peers.size()));
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
         // Probe first: a batch that waits in a broken connection could arrive after newer pushes.
-        Futures.whenDone(link.currentTerm(other, GREETING), (term, failure) -> {
+        Futures.whenDone(link.currentTerm(peer, PROBE_TIMEOUT), (term, failure) -> {
             if (term == null) {
                 result.complete(noLeader);
             } else if (!result.isDone()) {
-                CompletableFuture<ProposeResult> handedOver = link.propose(other, proposal, true, timeout);
-                Futures.whenDone(handedOver, (response, never) -> result.complete(response));
-                Futures.whenDone(result, (response, cancelled) -> handedOver.cancel(false));
+                CompletableFuture<ProposeResult> relayed = link.propose(peer, proposal, true, timeout);
+                Futures.whenDone(relayed, (response, unused) -> result.complete(response));
+                Futures.whenDone(result, (response, cancelled) -> relayed.cancel(false));
             }
         });
         Futures.whenDone(result, (response, cancelled) -> {
             if (response instanceof ProposeResult.NotAppended || response instanceof ProposeResult.Unknown) {
-                relay.compareAndSet(chosen, chosen + 1);
+                relayIndex.compareAndSet(peerIndex, peerIndex + 1);
             }
-            relayRefused = response instanceof ProposeResult.NotAppended ? SuspendAwareInstant.now() : null;
+            relayRejectedAt = response instanceof ProposeResult.NotAppended ? SuspendAwareInstant.now() : null;
         });
-        return watched(Optional.empty(), result);
+        return trackRemoteAttempt(Optional.empty(), result);
     }
 }

@@ -32,7 +32,7 @@ public record FailureCause(
         EXIT_CODE,
         UNFINISHED;
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -41,68 +41,68 @@ public record FailureCause(
         return new FailureCause(Cause.REFUSED, key, failure.timeNanos(), failure.reason(), failure.source(), "", "");
     }
 
-    public static FailureCause of(GroupingKey key, Run failed, String output) {
-        Cause cause = failed.isPing()
+    public static FailureCause of(GroupingKey key, Run failedRun, String output) {
+        Cause cause = failedRun.isPing()
                 ? Cause.EXIT_CODE
-                : failed.kind() == Run.Kind.CONDITION_MET || failed.isOfProcess() ? Cause.CONDITION : Cause.REFUSED;
+                : failedRun.kind() == Run.Kind.CONDITION_MET || failedRun.isExport() ? Cause.CONDITION : Cause.REFUSED;
         return new FailureCause(
-                cause, key, failed.timeNanos(), reasonOf(failed), failed.source(), output, failed.host());
+                cause, key, failedRun.timeNanos(), formatReason(failedRun), failedRun.source(), output, failedRun.host());
     }
 
     public static FailureCause of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
-        List<Label> own = match.labels().stream()
-                .filter(label -> !key.has(label.name()) && !label.value().isEmpty())
+        List<Label> seriesLabels = match.labels().stream()
+                .filter(label -> !key.hasLabel(label.name()) && !label.value().isEmpty())
                 .toList();
-        String series = match.condition().metric() + (own.isEmpty() ? "" : Utf16.cut(Label.format(own), 200));
+        String series = match.condition().metric() + (seriesLabels.isEmpty() ? "" : Utf16.truncate(Label.format(seriesLabels), 200));
         return new FailureCause(
                 Cause.CONDITION,
                 key,
                 pushedAtNanos,
-                series + " is " + number(match.value()) + " (failed_when: "
+                series + " is " + formatNumber(match.value()) + " (failed_when: "
                         + match.condition().text() + ")",
                 "",
                 "",
                 "");
     }
 
-    public static FailureCause ofGauge(Group group, String reason) {
+    public static FailureCause forLastSuccessGauge(Group group, String reason) {
         return new FailureCause(
                 Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
     }
 
-    public static FailureCause unfinished(GroupingKey key, PingHistory.Start start, Duration limit, String log) {
+    public static FailureCause forUnfinishedRun(GroupingKey key, PingHistory.Start start, Duration limit, String log) {
         return new FailureCause(
                 Cause.UNFINISHED,
                 key,
                 start.timeNanos(),
-                "the run did not finish within " + Quantities.shortText(limit),
+                "the run did not finish within " + Quantities.formatShortDuration(limit),
                 "",
                 log,
                 start.host());
     }
 
     /** Formats the reason for a failed run. Older runs no longer have their detail message. */
-    private static String reasonOf(Run failed) {
-        return switch (failed.kind()) {
-            case EXITED -> "exit code " + (long) failed.value();
+    private static String formatReason(Run failedRun) {
+        return switch (failedRun.kind()) {
+            case EXITED -> "exit code " + (long) failedRun.value();
             case FAILED -> "the job reported a failure";
             case CONDITION_MET ->
-                "the value " + number(failed.value()) + " was pushed (failed_when"
-                        + (failed.detail().isEmpty() ? "" : ": " + failed.detail()) + ")";
-            case REFUSED -> failed.detail().isEmpty() ? "the push was rejected" : failed.detail();
+                "the value " + formatNumber(failedRun.value()) + " was pushed (failed_when"
+                        + (failedRun.detail().isEmpty() ? "" : ": " + failedRun.detail()) + ")";
+            case REFUSED -> failedRun.detail().isEmpty() ? "the push was rejected" : failedRun.detail();
             case PING_REFUSED -> "a ping could not create its group; see the Refused pushes page for the reason";
             case EXPORTED_FAILURE, EXPORTED_TOO_LITTLE ->
-                "the process has reported " + number(failed.value()) + " (failed_when: " + failed.detail() + ")";
+                "the process has reported " + formatNumber(failedRun.value()) + " (failed_when: " + failedRun.detail() + ")";
             case RECOVERED, EXPORTED -> "";
         };
     }
 
-    private static String number(double value) {
+    private static String formatNumber(double value) {
         return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
     }
 
     /** Returns the later of two failures, or the first argument if they are simultaneous. */
-    public static FailureCause later(@Nullable FailureCause one, FailureCause other) {
-        return one != null && one.timeNanos >= other.timeNanos ? one : other;
+    public static FailureCause mostRecent(@Nullable FailureCause first, FailureCause second) {
+        return first != null && first.timeNanos >= second.timeNanos ? first : second;
     }
 }

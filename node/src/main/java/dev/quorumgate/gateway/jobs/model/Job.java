@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.jobs.model;
 
-import dev.quorumgate.gateway.address.RuleYamlWriter;
+import dev.quorumgate.gateway.checks.RuleYamlWriter;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -19,8 +19,8 @@ import java.util.Optional;
 /**
  * The monitoring status of a job, which consists of all groups with the same {@code job} label.
  *
- * @param groups the number of stored groups; 0 if all pushes were rejected, or if only a rule names the job
- * @param failingGroups the number of failing checks
+ * @param groupCount the number of stored groups; 0 if all pushes were rejected, or if only a rule names the job
+ * @param failingCheckCount the number of failing checks
  * @param pushTimeNanos the time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for
  *     never
  * @param lastSuccess the last success of the check that determines the job's state, or of the whole job if that check
@@ -32,41 +32,41 @@ import java.util.Optional;
  * @param runningSince the start of a run that is in progress and within its time limit
  * @param runs the latest runs, oldest first
  * @param reports the latest results of individual groups, newest first; empty in a job list
- * @param description the most recently changed ping settings among the checks, even if a rule overrides them
+ * @param pingSettings the most recently changed ping settings among the checks, even if a rule overrides them
  * @param explanation why the job is in its state, and what will change the state
- * @param groupingNotes hints on how automatic grouping has affected the job; empty in a job list
+ * @param groupingHints hints on how automatic grouping has affected the job; empty in a job list
  * @param checks the requested checks, worst state first; empty in a job list
  */
 public record Job(
         String name,
         State state,
-        int groups,
-        int failingGroups,
+        int groupCount,
+        int failingCheckCount,
         long pushTimeNanos,
         Optional<Instant> lastSuccess,
         Optional<Expectation> expectation,
-        SilentGroups silent,
+        OverdueChecks overdueChecks,
         Optional<FailureCause> failure,
         Optional<FailureCause> lastOutput,
         Optional<Instant> runningSince,
         List<PastRun> runs,
         List<PastRun> reports,
-        List<RunHistory.Warned> warnings,
-        List<Flaky> flaky,
-        Optional<Description> description,
+        List<RunHistory.RecordedWarning> warnings,
+        List<FlappingCheck> flapping,
+        Optional<DeclaredSettings> pingSettings,
         String explanation,
-        List<String> groupingNotes,
+        List<String> groupingHints,
         int checkCount,
         List<CheckState> checks) {
     /**
      * The monitoring status of one check. Components with the same name as in {@link Job} have the same meaning.
      *
-     * @param address the check's labels, with a wildcard for each generated value
+     * @param checkKey the check's labels, with a wildcard for each generated value
      * @param lastGroup the key of the group that reported last
-     * @param isSilent true if the check has missed a run while other groups satisfy its rule's schedule
+     * @param hasMissedSharedSchedule true if the check has missed a run while other groups satisfy its rule's schedule
      */
     public record CheckState(
-            GroupingKey address,
+            GroupingKey checkKey,
             GroupingKey lastGroup,
             State state,
             String explanation,
@@ -74,12 +74,12 @@ public record Job(
             Optional<Instant> lastSuccess,
             Optional<Expectation> expectation,
             Optional<FailureCause> failure,
-            Optional<Flaky> flaky,
-            boolean isSilent,
+            Optional<FlappingCheck> flapping,
+            boolean hasMissedSharedSchedule,
             Optional<Instant> runningSince,
             List<PastRun> runs,
             List<PastRun> reports,
-            Optional<Description> description,
+            Optional<DeclaredSettings> pingSettings,
             List<Advice> advice) {}
 
     /**
@@ -88,10 +88,10 @@ public record Job(
      * @param parameter the setting as a URL-encoded ping parameter, such as {@code run_labels=instance}
      * @param rule the setting as a YAML rule
      */
-    public record Advice(String sentence, String parameter, String rule) {}
+    public record Advice(String message, String parameter, String rule) {}
 
     /** The settings declared in pings, with the group, client address and time of their last change. */
-    public record Description(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
+    public record DeclaredSettings(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
 
     /** Where a setting comes from. */
     public enum Origin {
@@ -99,13 +99,13 @@ public record Job(
         PING,
         HISTORY;
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /** A flapping check, which is not currently failing but has failed repeatedly in recent runs. */
-    public record Flaky(GroupingKey key, int failures, int runs) {
+    public record FlappingCheck(GroupingKey key, int failures, int runs) {
         public String reason() {
             return failures + " of the last " + runs + " runs have failed";
         }
@@ -129,7 +129,7 @@ public record Job(
             return rank;
         }
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -137,28 +137,28 @@ public record Job(
     /**
      * The expected run with the earliest deadline, and the schedule that requires it.
      *
-     * @param since when the schedule took effect, in Unix seconds, or 0 if it has always applied
-     * @param rule the number of the rule that sets the schedule, if any
+     * @param sinceSeconds when the schedule took effect, in Unix seconds, or 0 if it has always applied
+     * @param ruleNumber the number of the rule that sets the schedule, if any
      * @param graceOrigin where the grace period was set, or empty for the default
-     * @param isExplained true if a failure explains why the run is missing
+     * @param isExplainedByFailure true if a failure explains why the run is missing
      */
     public record Expectation(
             Schedule schedule,
             DueTime due,
             Optional<Duration> grace,
-            long since,
+            long sinceSeconds,
             Origin origin,
-            Optional<Integer> rule,
+            Optional<Integer> ruleNumber,
             Optional<Origin> graceOrigin,
-            boolean isExplained) {
+            boolean isExplainedByFailure) {
         /** Returns where the schedule comes from: {@code learned}, {@code expected_every} or {@code schedule}. */
-        public String source() {
+        public String scheduleSource() {
             return origin == Origin.HISTORY
                     ? "learned"
                     : schedule instanceof CronSchedule ? "schedule" : "expected_every";
         }
 
-        public boolean isOfPing() {
+        public boolean isDeclaredByPing() {
             return origin == Origin.PING;
         }
 
@@ -170,13 +170,13 @@ public record Job(
     /**
      * A summary of the overdue checks among a job's separately evaluated checks.
      *
-     * @param judged the number of checks that are expected to run
-     * @param first the overdue checks whose last run is oldest
+     * @param evaluatedCount the number of checks that are expected to run
+     * @param oldest the overdue checks whose last run is oldest
      */
-    public record SilentGroups(int count, int judged, List<Silent> first) {}
+    public record OverdueChecks(int count, int evaluatedCount, List<OverdueCheck> oldest) {}
 
     /** An overdue check and the end of its last run, in Unix nanoseconds, or 0 if it has never run. */
-    public record Silent(GroupingKey key, long lastRunNanos) {}
+    public record OverdueCheck(GroupingKey key, long lastRunNanos) {}
 
     /**
      * Returns a YAML rule that would give the job a schedule, or empty if the job already has a schedule or a regular
@@ -184,14 +184,14 @@ public record Job(
      */
     public Optional<String> suggestedRule() {
         boolean isUncertain =
-                expectation.map(known -> !known.schedule().isRegular()).orElse(state == State.NEW);
+                expectation.map(expected -> !expected.schedule().isRegular()).orElse(state == State.NEW);
         if (!isUncertain) {
             return Optional.empty();
         }
-        OffsetDateTime last = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);
-        return Optional.of(RuleYamlWriter.of(
+        OffsetDateTime lastPush = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);
+        return Optional.of(RuleYamlWriter.formatRule(
                 List.of(new Label(GroupingKey.JOB, name)),
-                "schedule: '" + last.getMinute() + " " + last.getHour()
+                "schedule: '" + lastPush.getMinute() + " " + lastPush.getHour()
                         + " * * *'  # as in its crontab; or expected_every: 1h, or never\n  timezone: UTC"));
     }
 }

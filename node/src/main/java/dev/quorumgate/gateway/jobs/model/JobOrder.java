@@ -14,7 +14,7 @@ public record JobOrder(Sort sort, boolean isDescending) {
         NAME,
         LAST_RUN;
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -22,24 +22,24 @@ public record JobOrder(Sort sort, boolean isDescending) {
     /**
      * The values by which a job is sorted.
      *
-     * @param latestNanos the time of the job's latest failure, or of its last run if it is not failing
+     * @param lastEventNanos the time of the job's latest failure, or of its last run if it is not failing
      */
-    public record Place(String name, int rank, long latestNanos, long lastRunNanos) {}
+    public record SortKey(String name, int rank, long lastEventNanos, long lastRunNanos) {}
 
     /** Returns the order by the given field, in that field's default direction. */
     public static JobOrder of(Sort sort) {
         return new JobOrder(sort, sort == Sort.LAST_RUN);
     }
 
-    public Comparator<Place> comparator() {
-        Comparator<Place> ascending = switch (sort) {
+    public Comparator<SortKey> comparator() {
+        Comparator<SortKey> ascending = switch (sort) {
             case STATE ->
-                (one, other) -> one.rank != other.rank
-                        ? Integer.compare(one.rank, other.rank)
-                        : Long.compare(other.latestNanos, one.latestNanos);
-            case NAME -> Comparator.comparing(Place::name, String.CASE_INSENSITIVE_ORDER);
-            case LAST_RUN -> Comparator.comparingLong(Place::lastRunNanos);
+                (left, right) -> left.rank != right.rank
+                        ? Integer.compare(left.rank, right.rank)
+                        : Long.compare(right.lastEventNanos, left.lastEventNanos);
+            case NAME -> Comparator.comparing(SortKey::name, String.CASE_INSENSITIVE_ORDER);
+            case LAST_RUN -> Comparator.comparingLong(SortKey::lastRunNanos);
         };
-        return (isDescending ? ascending.reversed() : ascending).thenComparing(Place::name);
+        return (isDescending ? ascending.reversed() : ascending).thenComparing(SortKey::name);
     }
 }

@@ -34,7 +34,7 @@ public record PastRun(
         FAILED,
         MISSED;
 
-        public String word() {
+        public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }

@@ -9,14 +9,14 @@ import java.util.Locale;
  * An SVG bar chart of histogram buckets. All bars have the same width, and their height shows the observation count.
  *
  * @param width the chart width in SVG units
- * @param first the axis label of the first bar, or an empty string if the chart is too narrow
- * @param last the axis label of the last bar, or an empty string if the chart is too narrow
- * @param text the description for screen readers
+ * @param firstLabel the axis label of the first bar, or an empty string if the chart is too narrow
+ * @param lastLabel the axis label of the last bar, or an empty string if the chart is too narrow
+ * @param describeBuckets the description for screen readers
  */
-public record BarChart(int width, int height, List<Bar> bars, String first, String last, String text) {
+public record BarChart(int width, int height, List<Bar> bars, String firstLabel, String lastLabel, String describeBuckets) {
     private static final int HEIGHT = 56;
-    private static final int NAMES_HEIGHT = 14;
-    private static final int NAMED_WIDTH_MIN = 160;
+    private static final int LABEL_HEIGHT = 14;
+    private static final int LABELED_WIDTH_MIN = 160;
     private static final int WIDTH_MAX = 480;
     private static final int BARS_MAX = 160;
     private static final int BAR_WIDTH_MIN = 3;
@@ -29,54 +29,54 @@ public record BarChart(int width, int height, List<Bar> bars, String first, Stri
      * Builds the chart of a histogram that has at least one bucket. If there are too many buckets, adjacent buckets
      * share a bar.
      */
-    static BarChart of(StoredDistribution histogram, int buckets) {
-        List<Bucket> drawn = Bucket.merged(histogram, (buckets + BARS_MAX - 1) / BARS_MAX);
-        int step = Math.max(BAR_WIDTH_MIN, Math.min(BAR_WIDTH_MAX, WIDTH_MAX / drawn.size()));
-        double most = drawn.stream().mapToDouble(Bucket::count).max().orElse(0);
+    static BarChart of(StoredDistribution histogram, int bucketCount) {
+        List<Bucket> barBuckets = Bucket.mergeAdjacent(histogram, (bucketCount + BARS_MAX - 1) / BARS_MAX);
+        int step = Math.max(BAR_WIDTH_MIN, Math.min(BAR_WIDTH_MAX, WIDTH_MAX / barBuckets.size()));
+        double max = barBuckets.stream().mapToDouble(Bucket::count).max().orElse(0);
         List<Bar> bars = new ArrayList<>();
-        for (int i = 0; i < drawn.size(); i++) {
-            Bucket bucket = drawn.get(i);
-            double share = most > 0 && bucket.count() > 0 ? bucket.count() / most : 0;
+        for (int i = 0; i < barBuckets.size(); i++) {
+            Bucket bucket = barBuckets.get(i);
+            double fraction = max > 0 && bucket.count() > 0 ? bucket.count() / max : 0;
             // Keep every non-empty bucket visible.
-            double height = share == 0 ? 0 : Math.max(1, share * HEIGHT);
+            double height = fraction == 0 ? 0 : Math.max(1, fraction * HEIGHT);
             bars.add(new Bar(
                     Integer.toString(i * step),
-                    decimal(HEIGHT - height),
+                    formatDecimal(HEIGHT - height),
                     Integer.toString(step - 1),
-                    decimal(height),
-                    bucket.bounds() + ": " + DisplayFormat.value(bucket.count())));
+                    formatDecimal(height),
+                    bucket.formatBounds() + ": " + DisplayFormat.formatValue(bucket.count())));
         }
-        int width = drawn.size() * step;
-        boolean named = width >= NAMED_WIDTH_MIN;
+        int width = barBuckets.size() * step;
+        boolean hasLabels = width >= LABELED_WIDTH_MIN;
         return new BarChart(
                 width,
-                named ? HEIGHT + NAMES_HEIGHT : HEIGHT,
+                hasLabels ? HEIGHT + LABEL_HEIGHT : HEIGHT,
                 bars,
-                named ? drawn.get(0).bounds() : "",
-                named ? drawn.get(drawn.size() - 1).bounds() : "",
-                text(drawn));
+                hasLabels ? barBuckets.get(0).formatBounds() : "",
+                hasLabels ? barBuckets.get(barBuckets.size() - 1).formatBounds() : "",
+                describeBuckets(barBuckets));
     }
 
-    private static String text(List<Bucket> buckets) {
+    private static String describeBuckets(List<Bucket> buckets) {
         Bucket highest = buckets.get(0);
         for (Bucket bucket : buckets) {
             highest = bucket.count() > highest.count() ? bucket : highest;
         }
-        return "Histogram of " + DisplayFormat.count(buckets.size(), "bucket") + "; most observations, "
-                + DisplayFormat.value(highest.count()) + ", are in " + highest.bounds();
+        return "Histogram of " + DisplayFormat.formatCount(buckets.size(), "bucket") + "; most observations, "
+                + DisplayFormat.formatValue(highest.count()) + ", are in " + highest.formatBounds();
     }
 
     /**
-     * Formats the magnitude of {@code value} as a percentage of {@code most}, capped at 100. Returns "0" if the ratio
+     * Formats the magnitude of {@code value} as a percentage of {@code max}, capped at 100. Returns "0" if the ratio
      * is undefined.
      */
-    static String percent(double value, double most) {
-        return Double.isFinite(value) && Double.isFinite(most) && most > 0
-                ? decimal(Math.min(100, 100 * Math.abs(value) / most))
+    static String formatPercent(double value, double max) {
+        return Double.isFinite(value) && Double.isFinite(max) && max > 0
+                ? formatDecimal(Math.min(100, 100 * Math.abs(value) / max))
                 : "0";
     }
 
-    private static String decimal(double value) {
+    private static String formatDecimal(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 }

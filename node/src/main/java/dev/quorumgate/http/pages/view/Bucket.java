@@ -1,7 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.http.json.NativeBucketRows;
-import dev.quorumgate.http.json.Numbers;
+import dev.quorumgate.http.json.SampleValueFormat;
 import dev.quorumgate.metrics.write.StoredDistribution;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,17 +27,17 @@ record Bucket(double lower, double upper, double count) {
     /** Visits the buckets of a classic histogram, converting cumulative counts to per-bucket counts. */
     private static void forEachClassic(StoredDistribution histogram, Consumer<Bucket> action) {
         double lower = Double.NEGATIVE_INFINITY;
-        double below = 0;
+        double previousCumulative = 0;
         for (dev.quorumgate.proto.client.Bucket bucket : histogram.buckets()) {
-            double upTo = count(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
-            action.accept(new Bucket(lower, bucket.getUpperBound(), Math.max(0, upTo - below)));
+            double cumulative = countAsDouble(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
+            action.accept(new Bucket(lower, bucket.getUpperBound(), Math.max(0, cumulative - previousCumulative)));
             lower = bucket.getUpperBound();
-            below = upTo;
+            previousCumulative = cumulative;
         }
-        double all = count(
-                histogram.numbers().getSampleCountFloat(), histogram.numbers().getSampleCount());
+        double totalCount = countAsDouble(
+                histogram.scalarFields().getSampleCountFloat(), histogram.scalarFields().getSampleCount());
         if (lower != Double.POSITIVE_INFINITY) {
-            action.accept(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, all - below)));
+            action.accept(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, totalCount - previousCumulative)));
         }
     }
 
@@ -45,32 +45,32 @@ record Bucket(double lower, double upper, double count) {
      * Returns the observation count that the API reports: {@code floatCount} if it is positive, and otherwise the
      * unsigned {@code count}.
      */
-    static double count(double floatCount, long count) {
-        return Double.parseDouble(Numbers.formatCount(floatCount, count));
+    static double countAsDouble(double floatCount, long count) {
+        return Double.parseDouble(SampleValueFormat.formatCount(floatCount, count));
     }
 
-    String bounds() {
+    String formatBounds() {
         if (lower == Double.NEGATIVE_INFINITY && upper == Double.POSITIVE_INFINITY) {
             return "any value";
         }
         if (lower == Double.NEGATIVE_INFINITY) {
-            return "≤ " + DisplayFormat.rounded(upper);
+            return "≤ " + DisplayFormat.formatRounded(upper);
         }
         return upper == Double.POSITIVE_INFINITY
-                ? "> " + DisplayFormat.rounded(lower)
-                : DisplayFormat.rounded(lower) + " to " + DisplayFormat.rounded(upper);
+                ? "> " + DisplayFormat.formatRounded(lower)
+                : DisplayFormat.formatRounded(lower) + " to " + DisplayFormat.formatRounded(upper);
     }
 
-    /** Returns the histogram's buckets, with every {@code together} adjacent buckets merged into one. */
-    static List<Bucket> merged(StoredDistribution histogram, int together) {
+    /** Returns the histogram's buckets, with every {@code mergeFactor} adjacent buckets merged into one. */
+    static List<Bucket> mergeAdjacent(StoredDistribution histogram, int mergeFactor) {
         List<Bucket> merged = new ArrayList<>();
         int[] position = {0};
         forEach(histogram, bucket -> {
-            if (position[0]++ % together == 0) {
+            if (position[0]++ % mergeFactor == 0) {
                 merged.add(bucket);
             } else {
-                Bucket run = merged.remove(merged.size() - 1);
-                merged.add(new Bucket(run.lower, bucket.upper, run.count + bucket.count));
+                Bucket previous = merged.remove(merged.size() - 1);
+                merged.add(new Bucket(previous.lower, bucket.upper, previous.count + bucket.count));
             }
         });
         return merged;

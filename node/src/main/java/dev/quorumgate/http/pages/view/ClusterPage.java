@@ -18,32 +18,32 @@ public record ClusterPage(
     /**
      * Builds the cluster page from the members' status reports.
      *
-     * @param isCurrent true if a quorum has just confirmed that this node is up to date
+     * @param isUpToDate true if a quorum has just confirmed that this node is up to date
      */
-    public static ClusterPage of(String clusterId, NodeReport node, ClusterView view, boolean isCurrent) {
+    public static ClusterPage of(String clusterId, NodeReport node, ClusterView view, boolean isUpToDate) {
         return new ClusterPage(
                 clusterId,
                 node,
                 view,
-                isCurrent ? node.leader().map(NodeId::name) : Optional.empty(),
-                view.rows(node).stream()
+                isUpToDate ? node.leader().map(NodeId::name) : Optional.empty(),
+                view.buildStatusRows(node).stream()
                         .map(row -> new MemberRow(
-                                row, node.self().id(), view.configuration().all()))
+                                row, node.self().id(), view.configuration().allMembers()))
                         .toList());
     }
 
     /** Formats the number of members that responded, such as {@code 2 of 3}. */
-    public String answering() {
-        return view.reports().size() + " of " + view.configuration().all().size();
+    public String formatReachableCount() {
+        return view.reports().size() + " of " + view.configuration().allMembers().size();
     }
 
     /** Formats the highest reported commit index, or returns a dash if it is unknown. */
     public String commitIndex() {
-        return view.commitIndex() < 0 ? "–" : DisplayFormat.count(view.commitIndex());
+        return view.commitIndex() < 0 ? "–" : DisplayFormat.formatCount(view.commitIndex());
     }
 
     /** Formats this node's applied index, or returns a dash if it is unknown. */
     public String appliedIndex() {
-        return node.appliedIndex() < 0 ? "–" : DisplayFormat.count(node.appliedIndex());
+        return node.appliedIndex() < 0 ? "–" : DisplayFormat.formatCount(node.appliedIndex());
     }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * The view model of one metric family in a group.
  *
  * @param type the display name of the metric type
- * @param pushed the time when the family was last pushed
+ * @param pushTime the time when the family was last pushed
  * @param series the series to display
  * @param seriesCount the total number of series, including omitted series
  * @param isWithheld true if scrapes omit the family because it conflicts with another group's series
@@ -26,7 +26,7 @@ public record FamilyView(
         String type,
         String help,
         String unit,
-        Instant pushed,
+        Instant pushTime,
         List<SeriesView> series,
         int seriesCount,
         boolean isWithheld) {
@@ -41,65 +41,65 @@ public record FamilyView(
     /**
      * Builds the view model with as many series as fit in a line budget.
      *
-     * @param room the number of table lines available, which the last series may exceed
+     * @param linesMax the number of table lines available, which the last series may exceed
      */
-    static FamilyView of(StateView view, GroupFamily held, GroupingKey key, int room) {
-        MetricFamily family = held.family();
+    static FamilyView of(StateView view, GroupFamily groupFamily, GroupingKey key, int linesMax) {
+        MetricFamily family = groupFamily.family();
         List<SeriesView> series = new ArrayList<>();
-        int left = room;
-        for (MetricCursor metric = family.cursor(); left > 0 && metric.nextMetric(); ) {
-            SeriesView one = SeriesView.of(family.type(), ownLabels(metric.labels(), key), metric);
-            series.add(one);
-            left -= one.lines();
+        int remainingLines = linesMax;
+        for (MetricCursor metric = family.cursor(); remainingLines > 0 && metric.nextMetric(); ) {
+            SeriesView seriesView = SeriesView.of(family.type(), withoutGroupingLabels(metric.labels(), key), metric);
+            series.add(seriesView);
+            remainingLines -= seriesView.lineCount();
         }
-        return with(view, held, key, series);
+        return fromSeries(view, groupFamily, key, series);
     }
 
     /**
      * Builds a preview with only the value of the family's first series. Charts are omitted, because they would add
      * megabytes to the group list.
      */
-    static FamilyView preview(StateView view, GroupFamily held, GroupingKey key) {
-        MetricFamily family = held.family();
+    static FamilyView buildPreview(StateView view, GroupFamily groupFamily, GroupingKey key) {
+        MetricFamily family = groupFamily.family();
         MetricCursor metric = family.cursor();
-        List<SeriesView> first = metric.nextMetric()
-                ? List.of(SeriesView.brief(family.type(), ownLabels(metric.labels(), key), metric))
+        List<SeriesView> firstSeries = metric.nextMetric()
+                ? List.of(SeriesView.buildPreview(family.type(), withoutGroupingLabels(metric.labels(), key), metric))
                 : List.of();
-        return with(view, held, key, first);
+        return fromSeries(view, groupFamily, key, firstSeries);
     }
 
-    private static FamilyView with(StateView view, GroupFamily held, GroupingKey key, List<SeriesView> series) {
-        MetricFamily family = held.family();
+    private static FamilyView fromSeries(StateView view, GroupFamily groupFamily, GroupingKey key, List<SeriesView> series) {
+        MetricFamily family = groupFamily.family();
         return new FamilyView(
                 family.name(),
-                family.type().word().replace('_', ' '),
+                family.type().lowerCaseName().replace('_', ' '),
                 family.metadata().help().orElse(""),
                 family.metadata().unit().orElse(""),
-                DisplayFormat.instant(held.pushedAtNanos()),
+                DisplayFormat.toInstant(groupFamily.pushedAtNanos()),
                 series,
                 family.metricCount(),
-                view.isWithheld(key, held.name()));
+                view.isWithheld(key, groupFamily.name()));
     }
 
     /**
      * Returns a series' labels without the grouping labels, and without the empty {@code instance} label that the
      * gateway adds to stop Prometheus from setting its own.
      */
-    private static List<Label> ownLabels(List<Label> all, GroupingKey key) {
-        return all.stream()
-                .filter(label -> !key.has(label.name()))
+    private static List<Label> withoutGroupingLabels(List<Label> labels, GroupingKey key) {
+        return labels.stream()
+                .filter(label -> !key.hasLabel(label.name()))
                 .filter(label ->
                         !(label.name().equals(INSTANCE) && label.value().isEmpty()))
                 .toList();
     }
 
     /** Returns the number of table lines that the displayed series occupy. */
-    int lines() {
-        return series.stream().mapToInt(SeriesView::lines).sum();
+    int lineCount() {
+        return series.stream().mapToInt(SeriesView::lineCount).sum();
     }
 
     /** Returns the family's only series, or empty if the family has several series or none is displayed. */
-    public Optional<SeriesView> only() {
+    public Optional<SeriesView> singleSeries() {
         return seriesCount == 1 && series.size() == 1 ? Optional.of(series.get(0)) : Optional.empty();
     }
 
@@ -107,57 +107,57 @@ public record FamilyView(
      * Returns the family's only series if it has no labels besides the grouping labels, in which case the family needs
      * no table.
      */
-    public Optional<SeriesView> unlabelled() {
-        return only().filter(series -> series.labels().isEmpty());
+    public Optional<SeriesView> singleUnlabeledSeries() {
+        return singleSeries().filter(series -> series.labels().isEmpty());
     }
 
     /** Returns the length of a series' bar as a percentage of the family's longest bar. */
-    public String percent(SeriesView one) {
-        double most = series.stream()
-                .mapToDouble(SeriesView::number)
+    public String barLengthPercent(SeriesView seriesView) {
+        double max = series.stream()
+                .mapToDouble(SeriesView::numericValue)
                 .map(Math::abs)
                 .filter(Double::isFinite)
                 .max()
                 .orElse(0);
-        return BarChart.percent(one.number(), most);
+        return BarChart.formatPercent(seriesView.numericValue(), max);
     }
 
     /** Returns the URL of the Prometheus graph of this metric in the given group. */
-    public String graph(String prometheus, GroupRow group) {
-        return Links.graph(prometheus, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
+    public String graphUrl(String prometheusUrl, GroupRow group) {
+        return Links.graphUrl(prometheusUrl, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
     }
 
     /**
      * Builds a series selector for this metric and the given labels. Returns empty if the selector is too long to embed
      * in a button, or has too many matchers.
      */
-    public Optional<String> selector(List<Label> labels) {
-        return Optional.of(Links.selector(name, labels))
+    public Optional<String> buildSelector(List<Label> labels) {
+        return Optional.of(Links.buildSelector(name, labels))
                 .filter(text -> text.length() <= SELECTOR_LENGTH_MAX && labels.size() < GroupSelector.MATCHERS_MAX);
     }
 
-    public boolean hasBars() {
+    public boolean shouldShowBars() {
         return series.size() > 1;
     }
 
     /**
      * Returns the series' value as an instant, or empty unless the metric name and the value suggest a Unix timestamp.
      */
-    public Optional<Instant> time(SeriesView one) {
-        return Units.time(name, one.number());
+    public Optional<Instant> valueAsTimestamp(SeriesView seriesView) {
+        return Units.detectTimestamp(name, seriesView.numericValue());
     }
 
     /** Formats the series' value in a human-readable unit if possible, such as {@code 27.6 GiB}. */
-    public String spoken(SeriesView one) {
-        return Units.text(name, unit, one.number()).orElse(one.value());
+    public String formatWithUnit(SeriesView seriesView) {
+        return Units.formatWithUnit(name, unit, seriesView.numericValue()).orElse(seriesView.displayValue());
     }
 
-    /** Returns the series' exact value, or an empty string if {@link #spoken} returns the same text. */
-    public String exact(SeriesView one) {
-        return spoken(one).equals(one.value()) ? "" : one.value();
+    /** Returns the series' exact value, or an empty string if {@link #formatWithUnit} returns the same text. */
+    public String exactValueIfDifferent(SeriesView seriesView) {
+        return formatWithUnit(seriesView).equals(seriesView.displayValue()) ? "" : seriesView.displayValue();
     }
 
-    public int hiddenCount() {
+    public int omittedSeriesCount() {
         return seriesCount - series.size();
     }
 }

@@ -18,14 +18,14 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
     private static final GroupOrder NEWEST_FIRST = new GroupOrder(GroupOrder.Sort.AGE, GroupOrder.Direction.ASC);
 
     /** A sortable column of the group list. */
-    public record Column(String title, GroupOrder.Sort sort, GroupOrder.Direction first, boolean isNumber) {}
+    public record Column(String title, GroupOrder.Sort sort, GroupOrder.Direction defaultDirection, boolean isNumeric) {}
 
     public static final List<Column> SORTED_COLUMNS = List.of(
             new Column("Group", GroupOrder.Sort.KEY, GroupOrder.Direction.ASC, false),
             new Column("Last push", GroupOrder.Sort.AGE, GroupOrder.Direction.ASC, false),
             new Column("Storage", GroupOrder.Sort.SIZE, GroupOrder.Direction.DESC, true));
 
-    public boolean showsAll() {
+    public boolean isUnfiltered() {
         return search.isEmpty() && !isFailingOnly;
     }
 
@@ -49,26 +49,26 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
      * Returns the URL that sorts the list by a column, or reverses the order if the list is already sorted by that
      * column.
      */
-    public String sortedBy(Column column) {
+    public String sortUrl(Column column) {
         GroupOrder.Direction direction = !isSortedBy(column)
-                ? column.first
+                ? column.defaultDirection
                 : order.direction() == GroupOrder.Direction.ASC ? GroupOrder.Direction.DESC : GroupOrder.Direction.ASC;
-        return new GroupFilter(search, isFailingOnly, new GroupOrder(column.sort, direction)).at(Optional.empty());
+        return new GroupFilter(search, isFailingOnly, new GroupOrder(column.sort, direction)).pageUrl(Optional.empty());
     }
 
-    public String failingOnly() {
-        return new GroupFilter(search, true, order).at(Optional.empty());
+    public String failingOnlyUrl() {
+        return new GroupFilter(search, true, order).pageUrl(Optional.empty());
     }
 
-    public String at(Optional<String> cursor) {
+    public String pageUrl(Optional<String> cursor) {
         List<String> parameters = new ArrayList<>(List.of("q", search));
-        kept().forEach((name, value) -> parameters.addAll(List.of(name, value)));
+        preservedParameters().forEach((name, value) -> parameters.addAll(List.of(name, value)));
         parameters.addAll(List.of("cursor", cursor.orElse("")));
-        return Links.to("groups", parameters.toArray(String[]::new));
+        return Links.buildUrl("groups", parameters.toArray(String[]::new));
     }
 
     /** Returns the filter and sort parameters that are preserved when the user submits a new search. */
-    public Map<String, String> kept() {
+    public Map<String, String> preservedParameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (isFailingOnly) {
             parameters.put("failing", "true");

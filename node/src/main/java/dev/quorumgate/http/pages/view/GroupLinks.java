@@ -19,36 +19,36 @@ import java.util.stream.Stream;
  *     path can identify the group
  */
 public record GroupLinks(String query, Optional<String> path) {
-    static GroupLinks of(GroupingKey key, NameRules names) {
-        return new GroupLinks(query(key), GroupPath.of(key, names));
+    static GroupLinks of(GroupingKey key, NameRules nameRules) {
+        return new GroupLinks(toQueryString(key), GroupPath.of(key, nameRules));
     }
 
-    private static String query(GroupingKey key) {
-        return jobFirst(key).stream()
-                .map(label -> encoded(label.name()) + "=" + encoded(label.value()))
+    private static String toQueryString(GroupingKey key) {
+        return labelsWithJobFirst(key).stream()
+                .map(label -> urlEncode(label.name()) + "=" + urlEncode(label.value()))
                 .collect(Collectors.joining("&"));
     }
 
-    static List<Label> jobFirst(GroupingKey key) {
+    static List<Label> labelsWithJobFirst(GroupingKey key) {
         return Stream.concat(
-                        key.labels().stream().filter(GroupLinks::isJob),
-                        key.labels().stream().filter(label -> !isJob(label)))
+                        key.labels().stream().filter(GroupLinks::isJobLabel),
+                        key.labels().stream().filter(label -> !isJobLabel(label)))
                 .toList();
     }
 
-    static boolean isJob(Label label) {
+    static boolean isJobLabel(Label label) {
         return label.name().equals(GroupingKey.JOB);
     }
 
-    static String encoded(String text) {
+    static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    public String page() {
+    public String pageUrl() {
         return "group?" + query;
     }
 
-    public String text() {
+    public String textFormatUrl() {
         return "group.txt?" + query;
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param id a stable identifier of the group that is valid in an HTML attribute
  * @param labels the grouping labels, with {@code job} first
- * @param pushed the time of the last successful push, or empty if there was none
+ * @param pushTime the time of the last successful push, or empty if there was none
  * @param failure the reason why the group is failing, or empty if it is not failing
  * @param preview the group's first few families, with one series each
  */
@@ -26,11 +26,11 @@ public record GroupRow(
         String id,
         GroupingKey key,
         boolean isExpired,
-        GroupLinks address,
+        GroupLinks links,
         List<Label> labels,
-        Optional<Instant> pushed,
+        Optional<Instant> pushTime,
         Optional<Failure> failure,
-        int families,
+        int familyCount,
         GroupSize size,
         List<FamilyView> preview) {
     /**
@@ -39,19 +39,19 @@ public record GroupRow(
      * @param title a heading for the kind of failure, such as "Run failed"
      */
     public record Failure(String title, boolean isRefusal, Instant time, String reason, String source, String output) {
-        public static Failure of(FailureCause fault) {
-            String title = switch (fault.cause()) {
+        public static Failure of(FailureCause failure) {
+            String title = switch (failure.cause()) {
                 case REFUSED -> "Push rejected";
                 case CONDITION, EXIT_CODE -> "Run failed";
                 case UNFINISHED -> "Run never finished; it started";
             };
             return new Failure(
                     title,
-                    fault.cause() == FailureCause.Cause.REFUSED,
-                    DisplayFormat.instant(fault.timeNanos()),
-                    DisplayFormat.reason(fault.reason()),
-                    fault.source(),
-                    fault.output());
+                    failure.cause() == FailureCause.Cause.REFUSED,
+                    DisplayFormat.toInstant(failure.timeNanos()),
+                    DisplayFormat.formatRefusalReason(failure.reason()),
+                    failure.source(),
+                    failure.output());
         }
     }
 
@@ -62,46 +62,46 @@ public record GroupRow(
     private static final int PATH_LENGTH_MAX = 2000;
 
     /** Returns the grouping labels that the group list displays, which are limited in number. */
-    public List<Label> firstLabels() {
+    public List<Label> visibleLabels() {
         return labels.subList(0, Math.min(LABELS_MAX, labels.size()));
     }
 
-    static List<Label> firstLabels(GroupingKey key) {
-        return GroupLinks.jobFirst(key).stream().limit(LABELS_MAX).toList();
+    static List<Label> visibleLabels(GroupingKey key) {
+        return GroupLinks.labelsWithJobFirst(key).stream().limit(LABELS_MAX).toList();
     }
 
-    public int furtherLabels() {
-        return labels.size() - firstLabels().size();
+    public int omittedLabelCount() {
+        return labels.size() - visibleLabels().size();
     }
 
     /** Returns the job name, truncated for use as a title. */
     public String title() {
-        return DisplayFormat.label(labels.get(0).value(), TITLE_LENGTH_MAX);
+        return DisplayFormat.formatLabel(labels.get(0).value(), TITLE_LENGTH_MAX);
     }
 
     /**
      * Returns the URL path with which the group list deletes this group, or empty if the group has no path or the path
      * is too long.
      */
-    public Optional<String> shortPath() {
-        return address.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
+    public Optional<String> deletionPath() {
+        return links.path().filter(path -> path.length() <= PATH_LENGTH_MAX);
     }
 
-    static GroupRow of(StateView view, Group group, JobEvaluator judge, int previewed, NameRules names) {
+    static GroupRow of(StateView view, Group group, JobEvaluator evaluator, int previewCount, NameRules nameRules) {
         return new GroupRow(
                 Long.toHexString(group.key().hash64()),
                 group.key(),
                 group.isExpired(),
-                GroupLinks.of(group.key(), names),
-                GroupLinks.jobFirst(group.key()),
-                DisplayFormat.instantOrNever(group.pushTimeNanos()),
-                judge.faultOf(group).map(Failure::of),
+                GroupLinks.of(group.key(), nameRules),
+                GroupLinks.labelsWithJobFirst(group.key()),
+                DisplayFormat.toOptionalInstant(group.pushTimeNanos()),
+                evaluator.findFailure(group).map(Failure::of),
                 group.families().size(),
                 GroupSize.of(group),
                 group.familyNames().stream()
-                        .limit(previewed)
+                        .limit(previewCount)
                         .map(name -> Objects.requireNonNull(group.family(name)))
-                        .map(held -> FamilyView.preview(view, held, group.key()))
+                        .map(groupFamily -> FamilyView.buildPreview(view, groupFamily, group.key()))
                         .toList());
     }
 }

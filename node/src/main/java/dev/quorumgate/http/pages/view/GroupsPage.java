@@ -23,10 +23,10 @@ import java.util.Set;
  *
  * @param jobs the first few jobs that match the search
  * @param jobCount the total number of jobs that match the search
- * @param failing the number of matching groups that are failing
- * @param stored the total number of stored groups
- * @param series the total number of stored series
- * @param mayDelete true if this node's configuration allows deleting all matching groups
+ * @param failingCount the number of matching groups that are failing
+ * @param storedGroupCount the total number of stored groups
+ * @param storedSeriesCount the total number of stored series
+ * @param isDeletionEnabled true if this node's configuration allows deleting all matching groups
  * @param hasPermissionToDelete true if the user has permission to delete all matching groups
  */
 public record GroupsPage(
@@ -34,11 +34,11 @@ public record GroupsPage(
         List<JobRow> jobs,
         int jobCount,
         List<GroupRow> rows,
-        GroupPage found,
-        long failing,
-        long stored,
-        long series,
-        boolean mayDelete,
+        GroupPage resultPage,
+        long failingCount,
+        long storedGroupCount,
+        long storedSeriesCount,
+        boolean isDeletionEnabled,
         boolean hasPermissionToDelete) {
     /** The maximum displayed length of a label in lists. */
     public static final int VALUE_LENGTH_MAX = 160;
@@ -56,53 +56,53 @@ public record GroupsPage(
     /**
      * Runs the group query, and builds the page from its results.
      *
-     * @param adminApi true if the admin API is enabled, which allows deleting all groups
+     * @param isAdminApiEnabled true if the admin API is enabled, which allows deleting all groups
      */
     public static GroupsPage of(
-            GroupFilter filter, GroupQuery query, PageData data, boolean adminApi, Permissions user, NameRules names)
+            GroupFilter filter, GroupQuery query, PageData data, boolean isAdminApiEnabled, Permissions permissions, NameRules nameRules)
             throws SelectorTooExpensiveException, InvalidParameterException {
-        StateView view = data.groups();
-        List<Group> matching = query.groups(view);
-        Set<GroupingKey> failingKeys = data.judge().failingKeys();
-        List<Group> failing = matching.stream()
+        StateView view = data.stateView();
+        List<Group> matchingGroups = query.findGroups(view);
+        Set<GroupingKey> failingKeys = data.evaluator().findFailingGroupKeys();
+        List<Group> failingGroups = matchingGroups.stream()
                 .filter(group -> !failingKeys.isEmpty() && failingKeys.contains(group.key()))
                 .toList();
-        List<Group> listed = filter.isFailingOnly() ? failing : matching;
-        GroupPage page = page(listed, query);
+        List<Group> listedGroups = filter.isFailingOnly() ? failingGroups : matchingGroups;
+        GroupPage page = selectPage(listedGroups, query);
         Optional<JobList> jobs = query.search().isEmpty()
                 ? Optional.empty()
-                : Optional.of(JobList.of(data.judge(), JobSearch.names(query.search(), data.judge()))
-                        .in(Optional.of(Job.State.FAILING).filter(any -> filter.isFailingOnly())));
-        int values = Math.min(
+                : Optional.of(JobList.of(data.evaluator(), JobSearch.buildNameFilter(query.search(), data.evaluator()))
+                        .filterByState(Optional.of(Job.State.FAILING).filter(unused -> filter.isFailingOnly())));
+        int valuesPerRow = Math.min(
                 VALUES_PER_ROW_MAX, VALUES_MAX / Math.max(1, page.groups().size()));
         return new GroupsPage(
                 filter,
                 jobs.stream()
-                        .flatMap(all -> all.page(0, JOBS_MAX).stream())
+                        .flatMap(jobList -> jobList.page(0, JOBS_MAX).stream())
                         .map(job -> JobRow.of(job, data))
                         .toList(),
                 jobs.map(JobList::size).orElse(0),
                 page.groups().stream()
-                        .map(group -> GroupRow.of(view, group, data.judge(), values, names))
+                        .map(group -> GroupRow.of(view, group, data.evaluator(), valuesPerRow, nameRules))
                         .toList(),
                 page,
-                failing.size(),
+                failingGroups.size(),
                 view.byKey().size(),
                 view.pushedSeriesCount(),
-                adminApi || !query.search().amountsToWipe(matching, view),
-                matching.stream().allMatch(group -> user.may(Permission.DELETE, group.key())));
+                isAdminApiEnabled || !query.search().requiresWipePermission(matchingGroups, view),
+                matchingGroups.stream().allMatch(group -> permissions.isAllowed(Permission.DELETE, group.key())));
     }
 
-    private static GroupPage page(List<Group> listed, GroupQuery query) throws InvalidParameterException {
-        GroupPage page = GroupPage.of(listed, query);
+    private static GroupPage selectPage(List<Group> listedGroups, GroupQuery query) throws InvalidParameterException {
+        GroupPage page = GroupPage.of(listedGroups, query);
         // If all groups on the last page were deleted, show the previous page.
-        return page.groups().isEmpty() && !listed.isEmpty()
-                ? GroupPage.of(listed, query.after(page.previousCursor()))
+        return page.groups().isEmpty() && !listedGroups.isEmpty()
+                ? GroupPage.of(listedGroups, query.withCursor(page.previousCursor()))
                 : page;
     }
 
     /** Returns the API URL that deletes all matching groups, without the {@code expected_count} parameter. */
-    public String deleting() {
-        return Links.to("api/v2/groups", SearchQuery.PARAMETER, filter.search(), "all", "true");
+    public String deleteUrl() {
+        return Links.buildUrl("api/v2/groups", SearchQuery.PARAMETER, filter.search(), "all", "true");
     }
 }

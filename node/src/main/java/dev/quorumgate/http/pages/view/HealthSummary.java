@@ -9,54 +9,54 @@ import java.util.Optional;
 /**
  * The one-sentence summary of cluster health that every web UI page shows.
  *
- * @param mood the CSS class for the severity
+ * @param cssClass the CSS class for the severity
  * @param hasLeader true if the cluster has a leader that can accept writes
  * @param nodes the members that responded, or an empty list in a single-node cluster
  */
-public record HealthSummary(String mood, String sentence, boolean hasLeader, List<NodeLink> nodes) {
+public record HealthSummary(String cssClass, String message, boolean hasLeader, List<NodeLink> nodes) {
     /** A member's name, and the URL of its web UI if the member reports one. */
     public record NodeLink(String name, Optional<String> href) {}
 
-    public static HealthSummary of(ClusterView view, boolean isCurrent) {
-        List<NodeLink> nodes = view.configuration().all().size() == 1
+    public static HealthSummary of(ClusterView view, boolean isUpToDate) {
+        List<NodeLink> nodes = view.configuration().allMembers().size() == 1
                 ? List.of()
                 : view.reports().values().stream()
                         .map(report -> new NodeLink(
                                 report.self().name(), report.webUrl().map(url -> url + "/")))
                         .sorted(Comparator.comparing(NodeLink::name))
                         .toList();
-        QuorumSafety safety = view.safety();
-        String up = safety.healthy() + " of " + DisplayFormat.count(safety.voters(), "member") + " up"
-                + (view.silent().isEmpty() ? "" : ", " + String.join(" and ", view.silentNames()) + " unreachable");
+        QuorumSafety safety = view.quorumSafety();
+        String availability = safety.healthy() + " of " + DisplayFormat.formatCount(safety.voters(), "member") + " up"
+                + (view.unreachable().isEmpty() ? "" : ", " + String.join(" and ", view.unreachableMemberNames()) + " unreachable");
         if (view.hasSeveralLeaders()) {
-            return new HealthSummary("error", "More than one leader: " + up + ".", true, nodes);
+            return new HealthSummary("error", "More than one leader: " + availability + ".", true, nodes);
         }
-        if (!isCurrent) {
+        if (!isUpToDate) {
             // The read may have timed out only because this node is slow.
-            return view.leader().isPresent() && safety.tolerance() >= 0
-                    ? new HealthSummary("warning", "Degraded: " + up + ", but this node lags behind.", true, nodes)
-                    : new HealthSummary("error", "No leader: " + up + ".", false, nodes);
+            return view.leaderReport().isPresent() && safety.tolerance() >= 0
+                    ? new HealthSummary("warning", "Degraded: " + availability + ", but this node lags behind.", true, nodes)
+                    : new HealthSummary("error", "No leader: " + availability + ".", false, nodes);
         }
         if (safety.healthy() < safety.voters()) {
             String outlook = safety.tolerance() > 0 ? "" : " If another member fails, pushes will fail.";
-            return new HealthSummary("warning", "Degraded: " + up + "." + outlook, true, nodes);
+            return new HealthSummary("warning", "Degraded: " + availability + "." + outlook, true, nodes);
         }
-        long alarms = view.reports().values().stream()
+        long alarmCount = view.reports().values().stream()
                 .mapToLong(report -> report.alarms().size())
                 .sum();
-        if (alarms > 0) {
+        if (alarmCount > 0) {
             return new HealthSummary(
-                    "warning", "Degraded: " + up + ", with " + DisplayFormat.count(alarms, "alarm") + ".", true, nodes);
+                    "warning", "Degraded: " + availability + ", with " + DisplayFormat.formatCount(alarmCount, "alarm") + ".", true, nodes);
         }
-        return new HealthSummary("fine", "Healthy: " + tolerance(safety) + ".", true, nodes);
+        return new HealthSummary("fine", "Healthy: " + describeFaultTolerance(safety) + ".", true, nodes);
     }
 
-    private static String tolerance(QuorumSafety safety) {
+    private static String describeFaultTolerance(QuorumSafety safety) {
         if (safety.voters() == 1) {
             return "a single node";
         }
         return safety.tolerance() == 0
                 ? "both members are up, and both are needed"
-                : "tolerates the loss of " + DisplayFormat.count(safety.tolerance(), "member");
+                : "tolerates the loss of " + DisplayFormat.formatCount(safety.tolerance(), "member");
     }
 }

@@ -21,86 +21,86 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The view model of one row in the job list. */
-public record JobRow(Job job, NextRun next, List<String> teams) {
+public record JobRow(Job job, NextRun nextRun, List<String> teams) {
     /**
      * The number of groups sampled to find a job's teams. A job may have 100,000 groups, but they nearly always belong
      * to one team.
      */
-    private static final int TEAM_SAMPLE = 20;
+    private static final int TEAM_SAMPLE_SIZE = 20;
 
-    private static final long MINUTE = 60;
-    private static final long HOUR = 3600;
-    private static final long DAY = 86_400;
+    private static final long SECONDS_PER_MINUTE = 60;
+    private static final long SECONDS_PER_HOUR = 3600;
+    private static final long SECONDS_PER_DAY = 86_400;
 
     /**
      * The next expected run of a job or check, evaluated at the time of rendering.
      *
-     * @param isPast true if the schedule is regular and the expected time has passed
+     * @param isPastExpectedTime true if the schedule is regular and the expected time has passed
      * @param isLate true if the run is missing, but still within its grace period
      * @param isMissed true if the run is overdue, and no failure explains its absence
      */
     public record NextRun(
             Optional<Job.Expectation> expectation,
             Job.State state,
-            boolean isPast,
+            boolean isPastExpectedTime,
             boolean isLate,
             boolean isMissed,
             boolean isRunning) {
         static NextRun of(
                 Optional<Job.Expectation> expectation, Job.State state, Optional<Instant> runningSince, Instant now) {
-            boolean isPast = expectation
-                    .filter(known -> known.schedule().isRegular()
-                            && now.isAfter(known.due().expectedAt()))
+            boolean isPastExpectedTime = expectation
+                    .filter(expected -> expected.schedule().isRegular()
+                            && now.isAfter(expected.due().expectedAt()))
                     .isPresent();
-            Optional<DueTime> awaited =
-                    expectation.filter(known -> !known.isExplained()).map(Job.Expectation::due);
-            boolean isMissed = awaited.filter(due -> due.isOverdue(now)).isPresent();
-            boolean isLate = isPast && awaited.isPresent() && !isMissed && runningSince.isEmpty();
-            return new NextRun(expectation, state, isPast, isLate, isMissed, runningSince.isPresent());
+            Optional<DueTime> pendingDueTime =
+                    expectation.filter(expected -> !expected.isExplainedByFailure()).map(Job.Expectation::due);
+            boolean isMissed = pendingDueTime.filter(due -> due.isOverdue(now)).isPresent();
+            boolean isLate = isPastExpectedTime && pendingDueTime.isPresent() && !isMissed && runningSince.isEmpty();
+            return new NextRun(expectation, state, isPastExpectedTime, isLate, isMissed, runningSince.isPresent());
         }
 
-        public DueTime due() {
+        public DueTime dueTime() {
             return expectation.orElseThrow().due();
         }
 
-        public boolean isRegular() {
-            return expectation.filter(known -> known.schedule().isRegular()).isPresent();
+        public boolean hasRegularSchedule() {
+            return expectation.filter(expected -> expected.schedule().isRegular()).isPresent();
         }
 
         /**
          * Returns true if the job or check is overdue according to an interval learned from its run history, which may
          * be wrong.
          */
-        public boolean isGuess() {
+        public boolean isOverdueByLearnedInterval() {
             return state == Job.State.OVERDUE
                     && expectation
-                            .filter(known -> known.origin() == Job.Origin.HISTORY)
+                            .filter(expected -> expected.origin() == Job.Origin.HISTORY)
                             .isPresent();
         }
 
-        public String schedule() {
+        public String describeSchedule() {
             return expectation
-                    .map(known -> known.cron()
+                    .map(expected -> expected.cron()
                             .map(cron -> cron.cron() + " " + cron.zone().getId())
-                            .orElseGet(() -> isRegular() ? "every " + interval(known) : "irregular"))
+                            .orElseGet(() -> hasRegularSchedule() ? "every " + formatInterval(expected) : "irregular"))
                     .orElse(
                             state == Job.State.NEW
                                     ? "too few runs"
                                     : state == Job.State.FAILING ? "not known" : "no runs expected");
         }
 
-        private static String interval(Job.Expectation known) {
-            Duration interval = known.schedule().interval();
-            return known.origin() == Job.Origin.HISTORY
-                    ? rounded(interval.toSeconds())
-                    : Quantities.shortText(interval);
+        private static String formatInterval(Job.Expectation expected) {
+            Duration interval = expected.schedule().interval();
+            return expected.origin() == Job.Origin.HISTORY
+                    ? formatRoundedInterval(interval.toSeconds())
+                    : Quantities.formatShortDuration(interval);
         }
 
-        public String origin() {
+        public String describeScheduleSource() {
             return expectation
-                    .map(known -> known.rule()
+                    .map(expected -> expected.ruleNumber()
                             .map(number -> "set by rule " + number)
-                            .orElse(known.isOfPing() ? "set by a ping" : "learned from its runs"))
+                            .orElse(expected.isDeclaredByPing() ? "set by a ping" : "learned from its runs"))
                     .orElse("");
         }
 
@@ -108,53 +108,53 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
          * Formats the grace period. If none is configured, derives the default from the due times, which a run in
          * progress may postpone.
          */
-        public String grace() {
-            long seconds = due().overdue() - due().latest();
-            Duration usual = seconds < 2 * MINUTE
+        public String formatGracePeriod() {
+            long seconds = dueTime().overdue() - dueTime().latest();
+            Duration defaultGrace = seconds < 2 * SECONDS_PER_MINUTE
                     ? Duration.ofSeconds(seconds)
-                    : Duration.ofMinutes((seconds + MINUTE / 2) / MINUTE);
+                    : Duration.ofMinutes((seconds + SECONDS_PER_MINUTE / 2) / SECONDS_PER_MINUTE);
             return expectation
                     .flatMap(Job.Expectation::grace)
-                    .map(Quantities::shortText)
-                    .orElse(Quantities.shortText(usual) + (isRunning ? " while it runs" : ""));
+                    .map(Quantities::formatShortDuration)
+                    .orElse(Quantities.formatShortDuration(defaultGrace) + (isRunning ? " while it runs" : ""));
         }
 
         /**
          * Explains why the deadline is later than the expected time plus the grace period. Returns an empty string if
          * it is not later.
          */
-        public String graceExtension() {
-            Job.Expectation known = expectation.orElseThrow();
-            long allowance = isRegular() ? due().latest() - due().expected() : 0;
-            long forRun = known.grace()
-                    .map(grace -> due().overdue() - due().latest() - grace.toSeconds())
+        public String describeGraceExtension() {
+            Job.Expectation expected = expectation.orElseThrow();
+            long allowance = hasRegularSchedule() ? dueTime().latest() - dueTime().expected() : 0;
+            long runAllowance = expected.grace()
+                    .map(grace -> dueTime().overdue() - dueTime().latest() - grace.toSeconds())
                     .orElse(0L);
-            return plus(
+            return formatExtraTime(
                             allowance,
-                            known.cron().isPresent() ? "for a clock change" : "for weekends and varying start times")
-                    + plus(forRun, "for a run that has started");
+                            expected.cron().isPresent() ? "for a clock change" : "for weekends and varying start times")
+                    + formatExtraTime(runAllowance, "for a run that has started");
         }
 
-        private static String plus(long seconds, String reason) {
-            return seconds < MINUTE
+        private static String formatExtraTime(long seconds, String reason) {
+            return seconds < SECONDS_PER_MINUTE
                     ? ""
-                    : ", plus " + Quantities.shortText(Duration.ofMinutes(seconds / MINUTE)) + " " + reason;
+                    : ", plus " + Quantities.formatShortDuration(Duration.ofMinutes(seconds / SECONDS_PER_MINUTE)) + " " + reason;
         }
 
-        public String graceOrigin() {
+        public String describeGraceSource() {
             return expectation
                     .flatMap(Job.Expectation::graceOrigin)
-                    .map(origin -> "set by a " + origin.word())
+                    .map(origin -> "set by a " + origin.lowerCaseName())
                     .orElse("by default");
         }
     }
 
     static JobRow of(Job job, PageData data) {
-        Rules rules = data.groups().rules().document();
-        List<String> teams = sampleKeys(job, data.groups())
-                .filter(data.judge()::maySee)
-                .limit(TEAM_SAMPLE)
-                .map(key -> teamOf(key, rules))
+        Rules rules = data.stateView().rules().document();
+        List<String> teams = sampleGroupingKeys(job, data.stateView())
+                .filter(data.evaluator()::isVisible)
+                .limit(TEAM_SAMPLE_SIZE)
+                .map(key -> findTeam(key, rules))
                 .filter(team -> !team.isEmpty())
                 .distinct()
                 .sorted()
@@ -166,13 +166,13 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
      * Returns a sample of the job's grouping keys. For a job without stored groups, the keys come from a refused push,
      * group tombstones or rules.
      */
-    private static Stream<GroupingKey> sampleKeys(Job job, StateView view) {
+    private static Stream<GroupingKey> sampleGroupingKeys(Job job, StateView view) {
         List<GroupingKey> keys = new ArrayList<>();
         job.failure().map(FailureCause::key).ifPresent(keys::add);
-        (job.groups() > 0 ? view.byKey() : view.history().gone().byKey())
+        (job.groupCount() > 0 ? view.byKey() : view.history().tombstones().byKey())
                 .visitFrom(
                         GroupingKey.ofJob(job.name()),
-                        (key, group) -> key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE);
+                        (key, group) -> key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE_SIZE);
         return keys.isEmpty()
                 ? view.rules().document().list().stream()
                         .filter(rule -> rule.expectedJob().equals(Optional.of(job.name())))
@@ -184,9 +184,9 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
      * Returns a group's {@code team} label, or an empty string. As in alerts, a label set by a rule overrides the
      * grouping label.
      */
-    private static String teamOf(GroupingKey key, Rules rules) {
+    private static String findTeam(GroupingKey key, Rules rules) {
         return Stream.concat(
-                        rules.first(key, Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()).stream(),
+                        rules.findSetting(key, Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()).stream(),
                         key.labels().stream())
                 .filter(label -> label.name().equals("team"))
                 .map(Label::value)
@@ -194,8 +194,8 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
                 .orElse("");
     }
 
-    public String teamsText() {
-        return DisplayFormat.label(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
+    public String formatTeams() {
+        return DisplayFormat.formatLabel(String.join(", ", teams), GroupsPage.VALUE_LENGTH_MAX);
     }
 
     /** Returns a stable identifier of the job that is valid in an HTML attribute. */
@@ -204,15 +204,15 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     }
 
     public String name() {
-        return DisplayFormat.label(job.name(), GroupsPage.VALUE_LENGTH_MAX);
+        return DisplayFormat.formatLabel(job.name(), GroupsPage.VALUE_LENGTH_MAX);
     }
 
-    public TimelineView strip() {
+    public TimelineView timeline() {
         return new TimelineView(job.runs());
     }
 
     public boolean hasNeverRun() {
-        return job.groups() == 0
+        return job.groupCount() == 0
                 && job.pushTimeNanos() == 0
                 && job.runs().stream().allMatch(run -> run.result() == PastRun.Result.MISSED);
     }
@@ -220,13 +220,13 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     /**
      * Formats the labels that distinguish a group or check within its job.
      *
-     * @param known the labels to omit because the page shows them elsewhere
+     * @param omittedLabels the labels to omit because the page shows them elsewhere
      */
-    public static String ownLabels(GroupingKey key, List<Label> known) {
-        return DisplayFormat.label(
-                GroupRow.firstLabels(key).stream()
+    public static String formatDistinctLabels(GroupingKey key, List<Label> omittedLabels) {
+        return DisplayFormat.formatLabel(
+                GroupRow.visibleLabels(key).stream()
                         .skip(1)
-                        .filter(label -> !known.contains(label))
+                        .filter(label -> !omittedLabels.contains(label))
                         .map(label -> label.name() + "=" + label.value())
                         .collect(Collectors.joining(" ")),
                 GroupsPage.VALUE_LENGTH_MAX);
@@ -235,8 +235,8 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
     /**
      * Formats where a run took place: the host name that the client reported, and the group's distinguishing labels.
      */
-    public static String where(String host, Optional<GroupingKey> group, List<Label> known) {
-        String labels = group.map(key -> ownLabels(key, known)).orElse("");
+    public static String formatRunLocation(String host, Optional<GroupingKey> group, List<Label> omittedLabels) {
+        String labels = group.map(key -> formatDistinctLabels(key, omittedLabels)).orElse("");
         return host.isEmpty() || labels.isEmpty() ? host + labels : host + " (" + labels + ")";
     }
 
@@ -244,13 +244,13 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
      * Returns the labels that the row already shows, so that its details can omit them: the {@code team} label, if the
      * job has exactly one team.
      */
-    public List<Label> knownLabels() {
+    public List<Label> alreadyShownLabels() {
         return teams.size() == 1 ? List.of(new Label("team", teams.get(0))) : List.of();
     }
 
-    public String silentChecks() {
-        return job.silent().first().stream()
-                .map(silent -> ownLabels(silent.key(), knownLabels()))
+    public String formatOverdueChecks() {
+        return job.overdueChecks().oldest().stream()
+                .map(check -> formatDistinctLabels(check.key(), alreadyShownLabels()))
                 .collect(Collectors.joining(", "));
     }
 
@@ -258,8 +258,8 @@ public record JobRow(Job job, NextRun next, List<String> teams) {
      * Formats an interval rounded to the nearest display unit, so that a nightly job shows 24 h even if its interval is
      * a second shorter.
      */
-    private static String rounded(long seconds) {
-        long unit = seconds >= 2 * DAY ? DAY : seconds >= 2 * HOUR ? HOUR : seconds >= 2 * MINUTE ? MINUTE : 1;
-        return DisplayFormat.span((seconds + unit / 2) / unit * unit);
+    private static String formatRoundedInterval(long seconds) {
+        long unit = seconds >= 2 * SECONDS_PER_DAY ? SECONDS_PER_DAY : seconds >= 2 * SECONDS_PER_HOUR ? SECONDS_PER_HOUR : seconds >= 2 * SECONDS_PER_MINUTE ? SECONDS_PER_MINUTE : 1;
+        return DisplayFormat.formatDuration((seconds + unit / 2) / unit * unit);
     }
 }

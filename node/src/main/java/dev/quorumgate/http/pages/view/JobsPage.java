@@ -25,45 +25,45 @@ public record JobsPage(
         List<JobRow> rows,
         Paging paging,
         Map<Job.State, Integer> counts,
-        long groups) {
-    public static JobsPage of(JobList all, String search, JobQuery query, PageData data) {
-        JobList listed = all.in(query.state());
-        Paging paging = new Paging(query.offset(), listed.size());
+        long storedGroupCount) {
+    public static JobsPage of(JobList matchingJobs, String search, JobQuery query, PageData data) {
+        JobList listedJobs = matchingJobs.filterByState(query.state());
+        Paging paging = new Paging(query.offset(), listedJobs.size());
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
         for (Job.State state : Job.State.values()) {
-            counts.put(state, all.count(state));
+            counts.put(state, matchingJobs.count(state));
         }
         return new JobsPage(
                 search,
                 query.state(),
                 query.order(),
-                listed.page(paging.offset(), Paging.ROWS).stream()
+                listedJobs.page(paging.offset(), Paging.PAGE_SIZE).stream()
                         .map(job -> JobRow.of(job, data))
                         .toList(),
                 paging,
                 counts,
-                data.groups().byKey().size());
+                data.stateView().byKey().size());
     }
 
-    public int total() {
+    public int jobCount() {
         return counts.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    public String address() {
-        return link(state, order);
+    public String pagingBaseUrl() {
+        return buildUrl(state, order);
     }
 
     /** Returns the URL that lists the jobs in the given state, or all jobs if the state is empty. */
-    public String filteredBy(Optional<Job.State> next) {
-        return link(next, order);
+    public String stateFilterUrl(Optional<Job.State> nextState) {
+        return buildUrl(nextState, order);
     }
 
     /**
      * Returns the URL that sorts the list by a column, or reverses the order if the list is already sorted by that
      * column.
      */
-    public String sortedBy(JobOrder.Sort sort) {
-        return link(state, sort == order.sort() ? new JobOrder(sort, !order.isDescending()) : JobOrder.of(sort));
+    public String sortUrl(JobOrder.Sort sort) {
+        return buildUrl(state, sort == order.sort() ? new JobOrder(sort, !order.isDescending()) : JobOrder.of(sort));
     }
 
     public String ariaSort(JobOrder.Sort sort) {
@@ -74,21 +74,21 @@ public record JobsPage(
     }
 
     /** Returns the filter and sort parameters that are preserved when the user submits a new search. */
-    public Map<String, String> kept() {
-        return parameters(state, order);
+    public Map<String, String> preservedParameters() {
+        return toQueryParameters(state, order);
     }
 
-    private String link(Optional<Job.State> nextState, JobOrder nextOrder) {
+    private String buildUrl(Optional<Job.State> nextState, JobOrder nextOrder) {
         List<String> pairs = new ArrayList<>(List.of("q", search));
-        parameters(nextState, nextOrder).forEach((name, value) -> pairs.addAll(List.of(name, value)));
-        return Links.to("./", pairs.toArray(String[]::new));
+        toQueryParameters(nextState, nextOrder).forEach((name, value) -> pairs.addAll(List.of(name, value)));
+        return Links.buildUrl("./", pairs.toArray(String[]::new));
     }
 
-    private static Map<String, String> parameters(Optional<Job.State> state, JobOrder order) {
+    private static Map<String, String> toQueryParameters(Optional<Job.State> state, JobOrder order) {
         Map<String, String> parameters = new LinkedHashMap<>();
-        state.ifPresent(known -> parameters.put("state", known.word()));
+        state.ifPresent(jobState -> parameters.put("state", jobState.lowerCaseName()));
         if (!order.equals(JobOrder.PROBLEMS_FIRST)) {
-            parameters.put("sort", order.sort().word());
+            parameters.put("sort", order.sort().lowerCaseName());
             parameters.put("order", order.isDescending() ? "desc" : "asc");
         }
         return parameters;

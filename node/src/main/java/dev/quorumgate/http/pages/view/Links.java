@@ -32,11 +32,11 @@ public final class Links {
      *
      * @param parameters alternating names and values; parameters with an empty value are omitted
      */
-    public static String to(String path, String... parameters) {
+    public static String buildUrl(String path, String... parameters) {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         for (int i = 0; i < parameters.length; i += 2) {
             if (!parameters[i + 1].isEmpty()) {
-                query.add(parameters[i] + "=" + GroupLinks.encoded(parameters[i + 1]));
+                query.add(parameters[i] + "=" + GroupLinks.urlEncode(parameters[i + 1]));
             }
         }
         return path + query;
@@ -46,38 +46,38 @@ public final class Links {
      * Returns the URL of a list page with a label added to its search, or null if the label value is so long that the
      * link would bloat the row.
      */
-    public static @Nullable String narrowed(String list, String search, Label label) {
+    public static @Nullable String labelFilterUrl(String listPath, String search, Label label) {
         if (label.value().length() > GroupsPage.VALUE_LENGTH_MAX) {
             return null;
         }
-        String term = SearchQuery.term(label);
+        String term = SearchQuery.formatTerm(label);
         if (search.length() > KEPT_SEARCH_LENGTH_MAX) {
-            return to(list, "q", term);
+            return buildUrl(listPath, "q", term);
         }
-        return to(list, "q", (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
+        return buildUrl(listPath, "q", (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
     }
 
-    public static @Nullable String job(String job) {
-        return job.length() > JOB_LENGTH_MAX ? null : to("job", "name", job);
+    public static @Nullable String jobUrl(String job) {
+        return job.length() > JOB_LENGTH_MAX ? null : buildUrl("job", "name", job);
     }
 
     /** Returns the URL of the Prometheus graph of a group's metric. The URL works in Prometheus 2 and 3. */
-    public static String graph(String prometheus, String metric, boolean hasCount, List<Label> labels) {
+    public static String graphUrl(String prometheusUrl, String metric, boolean isDistribution, List<Label> labels) {
         // A native histogram uses the plain metric name; classic histograms and summaries have a _count series.
-        String query = selector(metric, labels) + (hasCount ? " or " + selector(metric + "_count", labels) : "");
-        return to(prometheus + "/graph", "g0.expr", query, "g0.tab", "0", "g0.range_input", "1w");
+        String query = buildSelector(metric, labels) + (isDistribution ? " or " + buildSelector(metric + "_count", labels) : "");
+        return buildUrl(prometheusUrl + "/graph", "g0.expr", query, "g0.tab", "0", "g0.range_input", "1w");
     }
 
-    static String selector(String metric, List<Label> labels) {
-        String start =
-                NameRules.LEGACY.allowsLabel(metric) ? metric + "{" : "{__name__=" + SearchQuery.quoted(metric) + ",";
+    static String buildSelector(String metric, List<Label> labels) {
+        String prefix =
+                NameRules.LEGACY.isValidLabelName(metric) ? metric + "{" : "{__name__=" + SearchQuery.quote(metric) + ",";
         return labels.stream()
-                .map(label -> SearchQuery.labelName(label.name()) + "=" + SearchQuery.quoted(label.value()))
-                .collect(Collectors.joining(",", start, "}"));
+                .map(label -> SearchQuery.formatLabelName(label.name()) + "=" + SearchQuery.quote(label.value()))
+                .collect(Collectors.joining(",", prefix, "}"));
     }
 
     /** Returns the search term that selects a job's groups. */
-    public static String jobTerm(String job) {
-        return SearchQuery.term(new Label(GroupingKey.JOB, job));
+    public static String jobSearchTerm(String job) {
+        return SearchQuery.formatTerm(new Label(GroupingKey.JOB, job));
     }
 }

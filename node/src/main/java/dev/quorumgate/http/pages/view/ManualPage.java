@@ -21,19 +21,19 @@ import org.commonmark.renderer.html.HtmlRenderer;
 
 /** A page of the bundled manual, rendered from Markdown to HTML. */
 public record ManualPage(String html) {
-    public static final String FIRST = "docs/README.md";
+    public static final String INDEX_PATH = "docs/README.md";
 
     /**
      * Matches the repository path of a Markdown file. The pattern prevents path traversal out of the resource
      * directory.
      */
-    private static final Pattern NAME = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
+    private static final Pattern VALID_PATH = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
 
     /**
      * Maps the documentation paths of earlier releases to the current paths, because installed alert rules still link
      * to the old paths.
      */
-    private static final Map<String, String> MOVED = Map.of(
+    private static final Map<String, String> MOVED_PATHS = Map.of(
             "docker/OPERATING.md",
             "docs/operating.md",
             "docker/runbooks/",
@@ -48,13 +48,13 @@ public record ManualPage(String html) {
     private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
     private static final HtmlRenderer RENDERER = HtmlRenderer.builder()
             .extensions(EXTENSIONS)
-            .attributeProviderFactory(context -> ManualPage::adjust)
+            .attributeProviderFactory(context -> ManualPage::adjustHtmlAttributes)
             .build();
 
     /** Renders the page with the given current or former repository path. Returns empty if the page is not bundled. */
     public static Optional<ManualPage> of(String path) throws IOException {
-        String name = currentName(path);
-        Optional<URL> file = find(name);
+        String name = resolveMovedPath(path);
+        Optional<URL> file = findResource(name);
         if (file.isEmpty()) {
             return Optional.empty();
         }
@@ -63,7 +63,7 @@ public record ManualPage(String html) {
             document.accept(new AbstractVisitor() {
                 @Override
                 public void visit(Link link) {
-                    link.setDestination(destination(URI.create(name), link.getDestination()));
+                    link.setDestination(rewriteLink(URI.create(name), link.getDestination()));
                 }
 
                 @Override
@@ -75,8 +75,8 @@ public record ManualPage(String html) {
         }
     }
 
-    private static String currentName(String path) {
-        return MOVED.entrySet().stream()
+    private static String resolveMovedPath(String path) {
+        return MOVED_PATHS.entrySet().stream()
                 .filter(move -> path.startsWith(move.getKey()))
                 .map(move -> move.getValue() + path.substring(move.getKey().length()))
                 .findFirst()
@@ -85,8 +85,8 @@ public record ManualPage(String html) {
                 .replace("QuorumgateGroupFails", "QuorumgateJobFailing");
     }
 
-    private static Optional<URL> find(String name) {
-        return NAME.matcher(name).matches()
+    private static Optional<URL> findResource(String name) {
+        return VALID_PATH.matcher(name).matches()
                 ? Optional.ofNullable(ManualPage.class.getResource("/page/" + name))
                 : Optional.empty();
     }
@@ -95,16 +95,16 @@ public record ManualPage(String html) {
      * Converts a Markdown link target to a web UI URL. Returns an empty string if the target is a repository file that
      * is not bundled.
      */
-    private static String destination(URI page, String link) {
+    private static String rewriteLink(URI page, String link) {
         URI target = page.resolve(link);
         if (target.isAbsolute()) {
             return link;
         }
         String fragment = target.getFragment() == null ? "" : "#" + target.getFragment();
-        return find(target.getPath()).isPresent() ? "docs?page=" + target.getPath() + fragment : "";
+        return findResource(target.getPath()).isPresent() ? "docs?page=" + target.getPath() + fragment : "";
     }
 
-    private static void adjust(Node node, String tag, Map<String, String> attributes) {
+    private static void adjustHtmlAttributes(Node node, String tag, Map<String, String> attributes) {
         attributes.remove("href", "");
         if (tag.equals("pre") || tag.equals("table")) {
             attributes.put("tabindex", "0"); // allows scrolling with the keyboard

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** The view model of one member's row on the cluster page. */
 public final class MemberRow {
-    private static final String NOTHING = "–";
+    private static final String PLACEHOLDER = "–";
 
     private final StatusReply.Row row;
     private final NodeReport report;
@@ -41,22 +41,22 @@ public final class MemberRow {
         return member().id().equals(self);
     }
 
-    private boolean isWaiting() {
+    private boolean isWaitingToJoin() {
         return row.getReport().getRole() == Role.WAITING;
     }
 
     /**
      * Returns true if the member responded to the status request. The report of an unreachable member has no version.
      */
-    private boolean hasAnswered() {
+    private boolean hasResponded() {
         return !row.getReport().getVersion().isEmpty();
     }
 
     public String role() {
-        if (isWaiting()) {
+        if (isWaitingToJoin()) {
             return "waiting";
         }
-        return hasAnswered() ? DisplayFormat.role(report.role()) : "unreachable";
+        return hasResponded() ? DisplayFormat.formatRole(report.role()) : "unreachable";
     }
 
     public boolean isLeader() {
@@ -64,31 +64,31 @@ public final class MemberRow {
     }
 
     public boolean isDrained() {
-        return report.drained();
+        return report.isDrained();
     }
 
     /** Returns the CSS class that colors the member's health status. */
-    public String mood() {
-        if (isWaiting()) {
+    public String healthCssClass() {
+        if (isWaitingToJoin()) {
             return "warning";
         }
-        if (!hasAnswered() || !alarms().isEmpty()) {
+        if (!hasResponded() || !alarms().isEmpty()) {
             return "error";
         }
-        return problem().isEmpty() ? "fine" : "warning";
+        return findUnreadyReason().isEmpty() ? "fine" : "warning";
     }
 
-    public String health() {
-        if (!hasAnswered() && !isWaiting()) {
+    public String describeHealth() {
+        if (!hasResponded() && !isWaitingToJoin()) {
             return row.getSilentBecause();
         }
-        return problem()
-                .orElse(isWaiting() ? "waiting for: quorumgate " + JoiningNode.commandFor(member(), members) : "ready");
+        return findUnreadyReason()
+                .orElse(isWaitingToJoin() ? "waiting for: quorumgate " + JoiningNode.buildAddOrReplaceCommand(member(), members) : "ready");
     }
 
-    private Optional<String> problem() {
+    private Optional<String> findUnreadyReason() {
         boolean isLeaderless = report.isRunning() && report.leader().isEmpty();
-        return report.unreadyBecause().or(() -> isLeaderless ? Optional.of("no leader") : Optional.empty());
+        return report.notReadyReason().or(() -> isLeaderless ? Optional.of("no leader") : Optional.empty());
     }
 
     public List<Alarm> alarms() {
@@ -96,50 +96,50 @@ public final class MemberRow {
     }
 
     public String version() {
-        return ifAnswered(row.getReport()::getVersion);
+        return formatIfResponded(row.getReport()::getVersion);
     }
 
     public String uptime() {
-        return ifAnswered(() -> DisplayFormat.span(row.getReport().getUptimeSeconds()));
+        return formatIfResponded(() -> DisplayFormat.formatDuration(row.getReport().getUptimeSeconds()));
     }
 
-    public String applied() {
-        return ifAnswered(() -> count(report.appliedIndex()));
+    public String appliedIndex() {
+        return formatIfResponded(() -> formatCount(report.appliedIndex()));
     }
 
-    public String lag() {
-        return hasAnswered() || isWaiting() ? count(row.getLagEntries()) : "unknown";
+    public String replicationLag() {
+        return hasResponded() || isWaitingToJoin() ? formatCount(row.getLagEntries()) : "unknown";
     }
 
     /** Formats the time since the leader last heard from the member, or returns a dash if it is unknown. */
-    public String lastContact() {
+    public String timeSinceLastContact() {
         long millis = row.getLastContactMillis();
         if (millis < 0) {
-            return NOTHING;
+            return PLACEHOLDER;
         }
-        return millis < 1000 ? millis + " ms" : DisplayFormat.span(millis / 1000);
+        return millis < 1000 ? millis + " ms" : DisplayFormat.formatDuration(millis / 1000);
     }
 
     public String diskFree() {
-        long free = report.disk().freeBytes();
-        return ifAnswered(() -> free < 0 ? NOTHING : DisplayFormat.bytes(free));
+        long freeBytes = report.disk().freeBytes();
+        return formatIfResponded(() -> freeBytes < 0 ? PLACEHOLDER : DisplayFormat.formatBytes(freeBytes));
     }
 
-    public String disk() {
-        return ifAnswered(() ->
-                DisplayFormat.bytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
-                        + DisplayFormat.bytes(Math.max(0, report.disk().reserveBytes())));
+    public String describeDiskCapacity() {
+        return formatIfResponded(() ->
+                DisplayFormat.formatBytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
+                        + DisplayFormat.formatBytes(Math.max(0, report.disk().reserveBytes())));
     }
 
-    public String groups() {
-        return ifAnswered(() -> DisplayFormat.count(row.getReport().getGroups()));
+    public String groupCount() {
+        return formatIfResponded(() -> DisplayFormat.formatCount(row.getReport().getGroups()));
     }
 
-    private String ifAnswered(Supplier<String> text) {
-        return hasAnswered() ? text.get() : NOTHING;
+    private String formatIfResponded(Supplier<String> formatter) {
+        return hasResponded() ? formatter.get() : PLACEHOLDER;
     }
 
-    private static String count(long count) {
-        return count < 0 ? NOTHING : DisplayFormat.count(count);
+    private static String formatCount(long count) {
+        return count < 0 ? PLACEHOLDER : DisplayFormat.formatCount(count);
     }
 }

@@ -12,7 +12,7 @@ public record Notice(Level level, String title, String text) {
         WARNING,
         ERROR;
 
-        public String word() {
+        public String cssClass() {
             return this == ERROR ? "error" : "warning";
         }
     }

@@ -12,11 +12,11 @@ import java.util.List;
  * The data from which a web UI page is built.
  *
  * @param members the cluster members' status reports
- * @param refused the refused pushes that the members reported, newest first
+ * @param refusedPushes the refused pushes that the members reported, newest first
  */
 public record PageData(
-        StateView groups, ClusterView members, List<RefusedPush> refused, JobEvaluator judge, Instant now) {
-    public static PageData of(StateView groups, ClusterView members, Permissions user, Instant now) {
-        return new PageData(groups, members, members.refusedPushes(), new JobEvaluator(groups, user, now), now);
+        StateView stateView, ClusterView members, List<RefusedPush> refusedPushes, JobEvaluator evaluator, Instant now) {
+    public static PageData of(StateView stateView, ClusterView members, Permissions permissions, Instant now) {
+        return new PageData(stateView, members, members.refusedPushes(), new JobEvaluator(stateView, permissions, now), now);
     }
 }

@@ -13,26 +13,26 @@ import org.jspecify.annotations.Nullable;
  * The view model of the elements that all web UI pages share, such as navigation, cluster health and notices.
  *
  * @param tab the active navigation tab
- * @param node this node's name
+ * @param nodeName this node's name
  * @param role this node's Raft role, formatted for display
  * @param theme {@code light} or {@code dark} if the user chose a theme, or {@code auto} to follow the browser's
  *     preference
- * @param base this node's user-facing base URL, without a trailing slash
- * @param prometheus the Prometheus URL, or empty if none is configured
+ * @param baseUrl this node's user-facing base URL, without a trailing slash
+ * @param prometheusUrl the Prometheus URL, or empty if none is configured
  * @param now the time at which the page is rendered
  * @param isAuthenticated true if the request had credentials, in which case commands copied from the page need them too
  */
 public record PageLayout(
         Tab tab,
-        String node,
+        String nodeName,
         String role,
         String theme,
-        String base,
-        Optional<String> prometheus,
+        String baseUrl,
+        Optional<String> prometheusUrl,
         HealthSummary health,
         Instant now,
         List<Notice> notices,
-        Permissions user,
+        Permissions permissions,
         boolean isAuthenticated) {
     /** A tab of the navigation bar. */
     public enum Tab {
@@ -71,18 +71,18 @@ public record PageLayout(
     }
 
     /** Returns the tabs that the user has permission to open. */
-    public List<Tab> tabs() {
+    public List<Tab> permittedTabs() {
         return Stream.of(Tab.values())
-                .filter(each -> user.mayAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
+                .filter(each -> permissions.isAllowedForAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
                 .toList();
     }
 
     public @Nullable String clusterLink() {
-        return user.mayAll(Permission.ADMIN) ? Tab.CLUSTER.href : null;
+        return permissions.isAllowedForAll(Permission.ADMIN) ? Tab.CLUSTER.href : null;
     }
 
-    public boolean mayDelete(GroupingKey key) {
-        return user.may(Permission.DELETE, key);
+    public boolean canDelete(GroupingKey key) {
+        return permissions.isAllowed(Permission.DELETE, key);
     }
 
     public String nowMillis() {
@@ -90,18 +90,18 @@ public record PageLayout(
     }
 
     /** Returns the CSS class of the most severe notice, or {@code fine} if there are no notices. */
-    public String mood() {
+    public String severityCssClass() {
         return notices.stream()
                 .map(Notice::level)
                 .max(Enum::compareTo)
-                .map(Notice.Level::word)
+                .map(Notice.Level::cssClass)
                 .orElse("fine");
     }
 
     /**
      * Returns the start of a curl command for this node, with a credentials file option if the user is authenticated.
      */
-    public String curl() {
+    public String curlCommandPrefix() {
         return isAuthenticated ? "curl -K /etc/quorumgate.curl" : "curl";
     }
 
@@ -112,10 +112,10 @@ public record PageLayout(
      * @param path the group's URL path, which may contain shell variables and command substitutions
      * @param query the query string without the question mark, or an empty string
      */
-    public String pingLine(String path, String query) {
+    public String buildPingCommand(String path, String query) {
         // Save the exit code first, because in bash a command substitution in the URL would overwrite it. The subshell
         // restores it without exiting the script or terminal.
-        return "code=$?; " + curl() + " -fsS -m 10 --retry 2 -o /dev/null \"" + base.replaceAll("[$`\"\\\\]", "\\\\$0")
+        return "code=$?; " + curlCommandPrefix() + " -fsS -m 10 --retry 2 -o /dev/null \"" + baseUrl.replaceAll("[$`\"\\\\]", "\\\\$0")
                 + "/ping" + path + "/$code" + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
     }
 }

@@ -8,26 +8,26 @@ import java.util.List;
  * @param offset the number of rows before the page. An offset beyond the end of the list selects the last page
  */
 public record Paging(long offset, long total) {
-    public static final int ROWS = 50;
+    public static final int PAGE_SIZE = 50;
 
     public Paging {
-        offset = offset < total ? offset : Math.max(0, total - 1) / ROWS * ROWS;
+        offset = offset < total ? offset : Math.max(0, total - 1) / PAGE_SIZE * PAGE_SIZE;
     }
 
-    public long end() {
-        return Math.min(total, offset + ROWS);
+    public long endOffset() {
+        return Math.min(total, offset + PAGE_SIZE);
     }
 
-    <T> List<T> of(List<T> all) {
-        return all.subList((int) offset, (int) end());
+    <T> List<T> slice(List<T> rows) {
+        return rows.subList((int) offset, (int) endOffset());
     }
 
     /**
      * Returns the URL of another page of the list.
      *
-     * @param pages the number of pages to move forward, or backward if negative
+     * @param pageDelta the number of pages to move forward, or backward if negative
      */
-    public String link(String address, int pages) {
-        return address + (address.contains("?") ? "&" : "?") + "offset=" + Math.max(0, offset + (long) pages * ROWS);
+    public String pageUrl(String baseUrl, int pageDelta) {
+        return baseUrl + (baseUrl.contains("?") ? "&" : "?") + "offset=" + Math.max(0, offset + (long) pageDelta * PAGE_SIZE);
     }
 }

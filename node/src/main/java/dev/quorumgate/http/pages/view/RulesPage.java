@@ -24,39 +24,39 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
      * The table row of one rule.
      *
      * @param number the rule's 1-based position in the rules document
-     * @param groups the number of groups that the rule matches
+     * @param groupCount the number of groups that the rule matches
      */
-    public record Row(int number, String selector, List<String> settings, int groups, List<Limit> limits) {
-        public String search() {
-            return Links.to("groups", "q", selector.equals("{}") ? "" : selector);
+    public record Row(int number, String selector, List<String> settings, int groupCount, List<Limit> limits) {
+        public String matchingGroupsUrl() {
+            return Links.buildUrl("groups", "q", selector.equals("{}") ? "" : selector);
         }
     }
 
     /** A rule's group limit or series limit, with its current usage. */
     public record Limit(String unit, long used, long max) {
-        public String percent() {
-            return max == 0 ? "100" : BarChart.percent((double) Math.min(used, max), (double) max);
+        public String percentUsed() {
+            return max == 0 ? "100" : BarChart.formatPercent((double) Math.min(used, max), (double) max);
         }
     }
 
-    public static RulesPage of(StateView view, Permissions user) throws SelectorTooExpensiveException {
+    public static RulesPage of(StateView view, Permissions permissions) throws SelectorTooExpensiveException {
         List<Row> rows = new ArrayList<>();
         List<Rule> rules = view.rules().document().list();
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            int groups =
-                    new SearchQuery(rule.selector(), List.of()).groups(view).size();
-            ActiveRules.Usage used = view.rules().usage().get(i);
+            int groupCount =
+                    new SearchQuery(rule.selector(), List.of()).findGroups(view).size();
+            ActiveRules.Usage usage = view.rules().usage().get(i);
             List<Limit> limits = Stream.of(
-                            new Limit("groups", used.groups(), rule.limits().groups()),
-                            new Limit("series", used.series(), rule.limits().series()))
+                            new Limit("groups", usage.groups(), rule.limits().groups()),
+                            new Limit("series", usage.series(), rule.limits().series()))
                     .filter(limit -> limit.max != StoreLimits.NONE)
                     .toList();
-            if (groups > 0 || user.mayAll(Permission.SCRAPE)) {
+            if (groupCount > 0 || permissions.isAllowedForAll(Permission.SCRAPE)) {
                 rows.add(new Row(
-                        i + 1, rule.selector().toString(), RuleKey.describe(rule, any -> true), groups, limits));
+                        i + 1, rule.selector().toString(), RuleKey.describe(rule, unused -> true), groupCount, limits));
             }
         }
-        return new RulesPage(rows, user.mayAll(Permission.SCRAPE));
+        return new RulesPage(rows, permissions.isAllowedForAll(Permission.SCRAPE));
     }
 }

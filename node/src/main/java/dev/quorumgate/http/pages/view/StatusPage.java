@@ -15,17 +15,17 @@ import java.util.SortedMap;
 
 /** The view model of the status page: this node's build information, storage use, Raft status and flags. */
 public record StatusPage(
-        List<Fact> build,
+        List<Row> build,
         Instant startedAt,
-        List<Fact> storage,
-        List<Fact> raft,
+        List<Row> storage,
+        List<Row> raft,
         SortedMap<String, String> flags,
         List<Link> links) {
     /** A name-value row in a table of the status page. */
-    public record Fact(String name, String value) {}
+    public record Row(String name, String value) {}
 
     /** A link to an HTTP endpoint of this node; {@code href} is relative. */
-    public record Link(String href, String title, String text) {}
+    public record Link(String href, String title, String description) {}
 
     /**
      * Builds the status page from this node's local data.
@@ -36,7 +36,7 @@ public record StatusPage(
             Map<String, String> build,
             SortedMap<String, String> flags,
             Instant startedAt,
-            StateView latest,
+            StateView latestView,
             String clusterId,
             NodeReport node,
             Optional<ReplicationStatistics> statistics,
@@ -44,12 +44,12 @@ public record StatusPage(
         return new StatusPage(
                 build.entrySet().stream()
                         .filter(entry -> !entry.getValue().isEmpty())
-                        .map(entry -> new Fact(
-                                describe(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
+                        .map(entry -> new Row(
+                                formatBuildInfoKey(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
                         .toList(),
                 startedAt,
-                storage(latest, flags, node),
-                raft(clusterId, node, statistics),
+                buildStorageRows(latestView, flags, node),
+                buildRaftRows(clusterId, node, statistics),
                 flags,
                 List.of(
                         new Link(telemetryPath.substring(1), telemetryPath, "Metrics endpoint"),
@@ -60,82 +60,82 @@ public record StatusPage(
                         new Link("api/v2/jobs", "/api/v2/jobs", "Jobs as JSON")));
     }
 
-    private static List<Fact> storage(StateView latest, SortedMap<String, String> flags, NodeReport node) {
-        List<Fact> facts = new ArrayList<>();
-        facts.add(new Fact("Groups", DisplayFormat.count(latest.byKey().size())));
-        facts.add(new Fact("Series", DisplayFormat.count(latest.pushedSeriesCount())));
-        facts.add(new Fact("Metric names", DisplayFormat.count(latest.byName().size())));
-        facts.add(new Fact("Conflicting metrics not exposed", DisplayFormat.count(latest.withheldCount())));
-        facts.add(new Fact("Data size", DisplayFormat.bytes(node.message().getStoreBytes())));
-        facts.add(new Fact(
+    private static List<Row> buildStorageRows(StateView latestView, SortedMap<String, String> flags, NodeReport node) {
+        List<Row> rows = new ArrayList<>();
+        rows.add(new Row("Groups", DisplayFormat.formatCount(latestView.byKey().size())));
+        rows.add(new Row("Series", DisplayFormat.formatCount(latestView.pushedSeriesCount())));
+        rows.add(new Row("Metric names", DisplayFormat.formatCount(latestView.byName().size())));
+        rows.add(new Row("Conflicting metrics not exposed", DisplayFormat.formatCount(latestView.withheldCount())));
+        rows.add(new Row("Data size", DisplayFormat.formatBytes(node.message().getStoreBytes())));
+        rows.add(new Row(
                 "Log since the latest snapshot",
-                DisplayFormat.bytes(node.message().getLogBytes())));
-        facts.add(new Fact(
-                "Trash size", DisplayFormat.bytes(latest.history().trash().bytes())));
+                DisplayFormat.formatBytes(node.message().getLogBytes())));
+        rows.add(new Row(
+                "Trash size", DisplayFormat.formatBytes(latestView.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
-            facts.add(new Fact(
+            rows.add(new Row(
                     "Disk free",
-                    DisplayFormat.bytes(disk.freeBytes()) + " of " + DisplayFormat.bytes(disk.totalBytes())
-                            + " (pushes are rejected below " + DisplayFormat.bytes(disk.reserveBytes()) + ")"));
+                    DisplayFormat.formatBytes(disk.freeBytes()) + " of " + DisplayFormat.formatBytes(disk.totalBytes())
+                            + " (pushes are rejected below " + DisplayFormat.formatBytes(disk.reserveBytes()) + ")"));
         }
         String directory = flags.get("storage.path");
         if (directory != null) {
-            facts.add(new Fact("Data directory", directory));
+            rows.add(new Row("Data directory", directory));
         }
         Runtime runtime = Runtime.getRuntime();
-        facts.add(new Fact(
+        rows.add(new Row(
                 "Heap",
-                DisplayFormat.bytes(runtime.totalMemory() - runtime.freeMemory()) + " used, "
-                        + DisplayFormat.bytes(runtime.maxMemory()) + " at most"));
-        return facts;
+                DisplayFormat.formatBytes(runtime.totalMemory() - runtime.freeMemory()) + " used, "
+                        + DisplayFormat.formatBytes(runtime.maxMemory()) + " at most"));
+        return rows;
     }
 
-    private static List<Fact> raft(String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
-        List<Fact> facts = new ArrayList<>();
-        facts.add(new Fact("Role", DisplayFormat.role(node.role()) + (node.drained() ? ", drained" : "")));
-        facts.add(
-                new Fact("Ready", node.unreadyBecause().map(why -> "no: " + why).orElse("yes")));
-        facts.add(new Fact("Leader", node.leader().map(NodeId::name).orElse("none known")));
-        facts.add(new Fact(
+    private static List<Row> buildRaftRows(String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
+        List<Row> rows = new ArrayList<>();
+        rows.add(new Row("Role", DisplayFormat.formatRole(node.role()) + (node.isDrained() ? ", drained" : "")));
+        rows.add(
+                new Row("Ready", node.notReadyReason().map(reason -> "no: " + reason).orElse("yes")));
+        rows.add(new Row("Leader", node.leader().map(NodeId::name).orElse("none known")));
+        rows.add(new Row(
                 "Members",
-                DisplayFormat.count(node.message().getVotersCount(), "voting member") + ", "
+                DisplayFormat.formatCount(node.message().getVotersCount(), "voting member") + ", "
                         + node.message().getNonVotersCount() + " non-voting"));
-        facts.add(new Fact("Term", DisplayFormat.count(node.term())));
-        facts.add(new Fact("Commit index", index(node.commitIndex())));
-        facts.add(new Fact("Applied index", index(node.appliedIndex())));
-        facts.add(new Fact("Snapshot index", index(node.message().getSnapshotIndex())));
-        facts.add(new Fact("Cluster ID", clusterId.isEmpty() ? "unknown" : clusterId));
-        facts.add(new Fact("Peer ID", node.self().id().toString()));
-        statistics.ifPresent(it -> {
-            facts.add(new Fact("Elections since startup", DisplayFormat.count(it.elections())));
-            facts.add(new Fact(
+        rows.add(new Row("Term", DisplayFormat.formatCount(node.term())));
+        rows.add(new Row("Commit index", formatLogIndex(node.commitIndex())));
+        rows.add(new Row("Applied index", formatLogIndex(node.appliedIndex())));
+        rows.add(new Row("Snapshot index", formatLogIndex(node.message().getSnapshotIndex())));
+        rows.add(new Row("Cluster ID", clusterId.isEmpty() ? "unknown" : clusterId));
+        rows.add(new Row("Peer ID", node.self().id().toString()));
+        statistics.ifPresent(stats -> {
+            rows.add(new Row("Elections since startup", DisplayFormat.formatCount(stats.elections())));
+            rows.add(new Row(
                     "Entries committed as the leader",
-                    DisplayFormat.count(it.commits())
-                            + (it.commits() == 0
+                    DisplayFormat.formatCount(stats.commits())
+                            + (stats.commits() == 0
                                     ? ""
-                                    : ", " + DisplayFormat.latency(meanOf(it.commitTime(), it.commits())) + " each")));
-            facts.add(new Fact(
+                                    : ", " + DisplayFormat.formatLatency(meanDuration(stats.commitTime(), stats.commits())) + " each")));
+            rows.add(new Row(
                     "Log writes synced to disk",
-                    DisplayFormat.count(it.logSyncs()) + ", median " + DisplayFormat.latency(it.logSyncMedian())
-                            + ", p99 " + DisplayFormat.latency(it.logSyncP99())));
+                    DisplayFormat.formatCount(stats.logSyncs()) + ", median " + DisplayFormat.formatLatency(stats.logSyncMedian())
+                            + ", p99 " + DisplayFormat.formatLatency(stats.logSyncP99())));
         });
-        return facts;
+        return rows;
     }
 
-    private static String index(long index) {
-        return index < 0 ? "none yet" : DisplayFormat.count(index);
+    private static String formatLogIndex(long index) {
+        return index < 0 ? "none yet" : DisplayFormat.formatCount(index);
     }
 
-    private static Duration meanOf(Duration all, long count) {
-        return all.dividedBy(count);
+    private static Duration meanDuration(Duration total, long count) {
+        return total.dividedBy(count);
     }
 
     /**
      * Converts one of the Pushgateway's build information keys to a display name, such as {@code buildDate} to
      * {@code build date}.
      */
-    private static String describe(String key) {
+    private static String formatBuildInfoKey(String key) {
         return key.equals("goVersion")
                 ? "Java"
                 : key.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);

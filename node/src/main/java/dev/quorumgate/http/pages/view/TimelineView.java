@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  */
 public record TimelineView(List<PastRun> runs) {
     /** The maximum height of a bar, in SVG units. */
-    private static final int BAR_MAX = 20;
+    private static final int BAR_HEIGHT_MAX = 20;
 
-    private static final int BAR_MIN = 5;
-    private static final int BAR_WITHOUT_DURATION = 12;
+    private static final int BAR_HEIGHT_MIN = 5;
+    private static final int DEFAULT_BAR_HEIGHT = 12;
 
     /** The maximum number of rows in the runs table, which equals a job's maximum number of run reports. */
     public static final int LOG_ROWS_MAX = 100;
@@ -33,29 +33,29 @@ public record TimelineView(List<PastRun> runs) {
      * A row of the runs table: one run, or a streak of consecutive missed runs.
      *
      * @param run the run, or the latest run of the streak
-     * @param mayBeLonger true if the streak may include more runs than the timeline shows
+     * @param isCountLowerBound true if the streak may include more runs than the timeline shows
      */
-    public record LogRow(PastRun run, int count, Instant since, boolean mayBeLonger) {
-        static LogRow of(PastRun run) {
-            return new LogRow(run, 1, run.time(), /* mayBeLonger= */ false);
+    public record RunRow(PastRun run, int count, Instant since, boolean isCountLowerBound) {
+        static RunRow of(PastRun run) {
+            return new RunRow(run, 1, run.time(), /* isCountLowerBound= */ false);
         }
     }
 
     /** The bar that represents one run in the timeline. */
     public record Bar(String result, int x, int height, String title) {
         public int y() {
-            return BAR_MAX - height;
+            return BAR_HEIGHT_MAX - height;
         }
     }
 
     /** Builds the runs table from the stored run reports and the timeline's runs that have no report, newest first. */
-    List<LogRow> log(List<PastRun> reports) {
-        Stream<PastRun> reported = reports.stream().filter(report -> !isOverruled(report, reports));
+    List<RunRow> buildRunRows(List<PastRun> reports) {
+        Stream<PastRun> reported = reports.stream().filter(report -> !isSupersededByFailure(report, reports));
         Stream<PastRun> unreported = runs.stream().filter(run -> hasNoReport(run, reports));
-        List<LogRow> rows = Stream.concat(
-                        missedSeries(reports).stream(),
-                        Stream.concat(reported, unreported).map(LogRow::of))
-                .sorted(Comparator.comparing((LogRow row) -> row.run.time()).reversed())
+        List<RunRow> rows = Stream.concat(
+                        findMissedRunStreaks(reports).stream(),
+                        Stream.concat(reported, unreported).map(RunRow::of))
+                .sorted(Comparator.comparing((RunRow row) -> row.run.time()).reversed())
                 .collect(Collectors.toCollection(ArrayList::new));
         // Drop successes first, because in a large fleet they would crowd out all problems.
         for (int i = rows.size() - 1; i >= LOG_ROWS_MAX / 2 && rows.size() > LOG_ROWS_MAX; i--) {
@@ -70,7 +70,7 @@ public record TimelineView(List<PastRun> runs) {
      * Returns true if a success report has a failure report with the same group and time. A push with an outdated
      * {@code last_success} produces both, because the push is accepted but its run failed.
      */
-    private static boolean isOverruled(PastRun report, List<PastRun> reports) {
+    private static boolean isSupersededByFailure(PastRun report, List<PastRun> reports) {
         return report.result() == PastRun.Result.OK
                 && reports.stream()
                         .anyMatch(other -> other.result() == PastRun.Result.FAILED
@@ -95,31 +95,31 @@ public record TimelineView(List<PastRun> runs) {
         };
     }
 
-    private List<LogRow> missedSeries(List<PastRun> reports) {
-        List<LogRow> series = new ArrayList<>();
+    private List<RunRow> findMissedRunStreaks(List<PastRun> reports) {
+        List<RunRow> streaks = new ArrayList<>();
         for (PastRun run : runs) {
             if (run.result() != PastRun.Result.MISSED) {
                 continue;
             }
-            int last = series.size() - 1;
-            if (last >= 0 && continues(series.get(last).run, run, reports)) {
-                LogRow earlier = series.get(last);
-                series.set(last, new LogRow(run, earlier.count + 1, earlier.since, earlier.mayBeLonger));
+            int lastIndex = streaks.size() - 1;
+            if (lastIndex >= 0 && isSameMissedStreak(streaks.get(lastIndex).run, run, reports)) {
+                RunRow earlier = streaks.get(lastIndex);
+                streaks.set(lastIndex, new RunRow(run, earlier.count + 1, earlier.since, earlier.isCountLowerBound));
             } else {
-                series.add(new LogRow(run, 1, run.time(), mayBeLonger(run)));
+                streaks.add(new RunRow(run, 1, run.time(), isStreakPossiblyLonger(run)));
             }
         }
-        return series;
+        return streaks;
     }
 
     /**
-     * Returns true if the streak of missed runs that starts at {@code first} may be longer than the timeline shows. The
+     * Returns true if the streak of missed runs that starts at {@code firstMissed} may be longer than the timeline shows. The
      * streak may predate the timeline, and a failed run in the timeline hides which other checks missed that run.
      */
-    private boolean mayBeLonger(PastRun first) {
-        int position = runs.indexOf(first);
-        return (position == 0 && runs.size() == RunHistory.KEPT)
-                || (first.group().isPresent()
+    private boolean isStreakPossiblyLonger(PastRun firstMissed) {
+        int position = runs.indexOf(firstMissed);
+        return (position == 0 && runs.size() == RunHistory.RUNS_MAX)
+                || (firstMissed.group().isPresent()
                         && runs.stream()
                                 .skip(Math.max(0, position - 1))
                                 .anyMatch(run -> run.result() == PastRun.Result.FAILED));
@@ -129,7 +129,7 @@ public record TimelineView(List<PastRun> runs) {
      * Returns true if two missed runs belong to the same streak, which only a run of the affected check ends. A
      * successful run in the timeline counts as a run of all checks.
      */
-    private boolean continues(PastRun earlier, PastRun missed, List<PastRun> reports) {
+    private boolean isSameMissedStreak(PastRun earlier, PastRun missed, List<PastRun> reports) {
         Predicate<PastRun> isBetween =
                 run -> run.time().isAfter(earlier.time()) && run.time().isBefore(missed.time());
         return earlier.group().equals(missed.group())
@@ -142,57 +142,57 @@ public record TimelineView(List<PastRun> runs) {
                         .filter(isBetween)
                         .flatMap(report -> report.group().stream())
                         .noneMatch(group -> missed.group()
-                                .filter(address -> covers(address, group))
+                                .filter(checkKey -> isGroupOfCheck(checkKey, group))
                                 .isPresent());
     }
 
-    private static boolean covers(GroupingKey address, GroupingKey group) {
-        return address.labels().stream().allMatch(label -> {
+    private static boolean isGroupOfCheck(GroupingKey checkKey, GroupingKey group) {
+        return checkKey.labels().stream().allMatch(label -> {
             String value = group.asMap().getOrDefault(label.name(), "");
-            int star = label.value().indexOf('*');
-            return star < 0
+            int wildcardIndex = label.value().indexOf('*');
+            return wildcardIndex < 0
                     ? value.equals(label.value())
-                    : value.startsWith(label.value().substring(0, star));
+                    : value.startsWith(label.value().substring(0, wildcardIndex));
         });
     }
 
-    public static String durationOf(PastRun run) {
-        return run.duration().map(Units::duration).orElse("");
+    public static String formatDuration(PastRun run) {
+        return run.duration().map(Units::formatDuration).orElse("");
     }
 
     /** Builds one bar per run, with the latest run on the right. A bar's height represents the run's duration. */
-    public List<Bar> bars() {
-        double longest =
-                durations().stream().mapToDouble(Duration::toMillis).max().orElse(0);
+    public List<Bar> buildBars() {
+        double longestMillis =
+                runDurations().stream().mapToDouble(Duration::toMillis).max().orElse(0);
         List<Bar> bars = new ArrayList<>();
         for (PastRun run : runs) {
             int height = run.duration()
-                    .filter(any -> longest > 0)
+                    .filter(unused -> longestMillis > 0)
                     .map(duration ->
-                            (int) Math.max(BAR_MIN, Math.round(BAR_MAX * (double) duration.toMillis() / longest)))
-                    .orElse(BAR_WITHOUT_DURATION);
+                            (int) Math.max(BAR_HEIGHT_MIN, Math.round(BAR_HEIGHT_MAX * (double) duration.toMillis() / longestMillis)))
+                    .orElse(DEFAULT_BAR_HEIGHT);
             String title =
-                    DisplayFormat.second(run.time()) + ": " + run.result().word()
+                    DisplayFormat.formatTimeToSecond(run.time()) + ": " + run.result().lowerCaseName()
                             + run.duration()
-                                    .map(duration -> " after " + Units.duration(duration))
+                                    .map(duration -> " after " + Units.formatDuration(duration))
                                     .orElse("")
-                            + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.cut(run.reason(), 100));
-            bars.add(new Bar(run.result().word(), 10 * (RunHistory.KEPT - runs.size() + bars.size()), height, title));
+                            + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.truncate(run.reason(), 100));
+            bars.add(new Bar(run.result().lowerCaseName(), 10 * (RunHistory.RUNS_MAX - runs.size() + bars.size()), height, title));
         }
         return bars;
     }
 
     /** Summarizes the timeline as the number of runs with each result. */
-    public String runsText() {
-        return summaryOf(runs.stream().map(LogRow::of).toList());
+    public String summarizeRuns() {
+        return summarizeResults(runs.stream().map(RunRow::of).toList());
     }
 
-    public static String summaryOf(List<LogRow> rows) {
+    public static String summarizeResults(List<RunRow> rows) {
         String counts = Stream.of(PastRun.Result.values())
                 .map(result -> rows.stream()
                                 .filter(row -> row.run.result() == result)
-                                .mapToInt(LogRow::count)
-                                .sum() + " " + result.word())
+                                .mapToInt(RunRow::count)
+                                .sum() + " " + result.lowerCaseName())
                 .filter(count -> !count.startsWith("0 "))
                 .collect(Collectors.joining(", "));
         return counts.isEmpty() ? "no runs" : counts;
@@ -202,31 +202,31 @@ public record TimelineView(List<PastRun> runs) {
      * Describes the duration of the last successful run, and the typical earlier duration if the two differ
      * significantly. Returns an empty string if no duration is known.
      */
-    public String durationText() {
-        List<Duration> known = runs.stream()
+    public String describeLastDuration() {
+        List<Duration> successDurations = runs.stream()
                 .filter(run -> run.result() == PastRun.Result.OK)
                 .flatMap(run -> run.duration().stream())
                 .toList();
-        if (known.isEmpty()) {
+        if (successDurations.isEmpty()) {
             return "";
         }
-        Duration last = known.get(known.size() - 1);
-        Duration earlier =
-                known.stream().limit((known.size() + 1) / 2).sorted().toList().get((known.size() - 1) / 4);
-        boolean differs = known.size() > 2
-                && last.minus(earlier)
+        Duration last = successDurations.get(successDurations.size() - 1);
+        Duration earlierMedian =
+                successDurations.stream().limit((successDurations.size() + 1) / 2).sorted().toList().get((successDurations.size() - 1) / 4);
+        boolean hasChanged = successDurations.size() > 2
+                && last.minus(earlierMedian)
                                 .abs()
-                                .compareTo(Collections.max(List.of(earlier.dividedBy(3), Duration.ofSeconds(1))))
+                                .compareTo(Collections.max(List.of(earlierMedian.dividedBy(3), Duration.ofSeconds(1))))
                         > 0;
-        boolean isLatest = runs.get(runs.size() - 1).result() == PastRun.Result.OK;
-        return (isLatest ? "took " : "last success took ")
-                + Units.duration(last)
-                + (differs
-                        ? (last.compareTo(earlier) > 0 ? ", up from " : ", down from ") + Units.duration(earlier)
+        boolean isLastRunOk = runs.get(runs.size() - 1).result() == PastRun.Result.OK;
+        return (isLastRunOk ? "took " : "last success took ")
+                + Units.formatDuration(last)
+                + (hasChanged
+                        ? (last.compareTo(earlierMedian) > 0 ? ", up from " : ", down from ") + Units.formatDuration(earlierMedian)
                         : "");
     }
 
-    private List<Duration> durations() {
+    private List<Duration> runDurations() {
         return runs.stream().flatMap(run -> run.duration().stream()).toList();
     }
 }

@@ -18,99 +18,99 @@ import java.util.stream.Collectors;
  * The view model of the trash page, which lists the deletions that can be undone, newest first.
  *
  * @param search the search text as the user typed it
- * @param groups the number of matching deleted groups, across all pages
- * @param series the number of matching individually deleted series, across all pages
+ * @param groupCount the number of matching deleted groups, across all pages
+ * @param seriesCount the number of matching individually deleted series, across all pages
  */
 public record TrashPage(
         String search,
         List<Row> rows,
         Paging paging,
-        long groups,
-        long series,
-        boolean mayRestoreAll,
-        RestoreSpikeCheck jumps) {
-    private static final int NAMED_MAX = 2;
+        long groupCount,
+        long seriesCount,
+        boolean canRestoreAll,
+        RestoreSpikeCheck spikeCheck) {
+    private static final int LISTED_NAMES_MAX = 2;
 
     /**
      * The table row of one deletion, with the labels of its first few groups.
      *
      * @param metrics the first few metrics from which series were deleted, or an empty list if whole groups were
      *     deleted
-     * @param restorable the number of groups or series that the user may restore
+     * @param restorableCount the number of groups or series that the user may restore
      */
     public record Row(
             long id,
             Instant time,
-            int groups,
-            List<List<Label>> named,
-            long series,
+            int groupCount,
+            List<List<Label>> groupLabels,
+            long seriesCount,
             List<String> metrics,
-            long restorable) {
-        static Row of(TrashQuery.Deletion deletion, Predicate<GroupingKey> mayRestore) {
+            long restorableCount) {
+        static Row of(TrashQuery.Deletion deletion, Predicate<GroupingKey> canRestore) {
             return new Row(
                     deletion.id(),
-                    DisplayFormat.instant(deletion.timeNanos()),
+                    DisplayFormat.toInstant(deletion.timeNanos()),
                     deletion.groups().size(),
                     deletion.groups().stream()
-                            .limit(NAMED_MAX)
-                            .map(GroupRow::firstLabels)
+                            .limit(LISTED_NAMES_MAX)
+                            .map(GroupRow::visibleLabels)
                             .toList(),
                     0,
                     List.of(),
-                    deletion.groups().stream().filter(mayRestore).count());
+                    deletion.groups().stream().filter(canRestore).count());
         }
 
-        static Row of(TrashQuery.SeriesDeletion deletion, Predicate<GroupingKey> mayRestore) {
+        static Row of(TrashQuery.SeriesDeletion deletion, Predicate<GroupingKey> canRestore) {
             return new Row(
                     deletion.id(),
-                    DisplayFormat.instant(deletion.timeNanos()),
+                    DisplayFormat.toInstant(deletion.timeNanos()),
                     1,
-                    List.of(GroupRow.firstLabels(deletion.group())),
+                    List.of(GroupRow.visibleLabels(deletion.group())),
                     deletion.series(),
                     deletion.metrics(),
-                    mayRestore.test(deletion.group()) ? deletion.series() : 0);
+                    canRestore.test(deletion.group()) ? deletion.series() : 0);
         }
 
-        public String metricNames() {
+        public String formatMetricNames() {
             return metrics.stream()
-                            .limit(NAMED_MAX)
-                            .map(name -> DisplayFormat.label(name, 80))
+                            .limit(LISTED_NAMES_MAX)
+                            .map(name -> DisplayFormat.formatLabel(name, 80))
                             .collect(Collectors.joining(", "))
-                    + (metrics.size() > NAMED_MAX ? " and others" : "");
+                    + (metrics.size() > LISTED_NAMES_MAX ? " and others" : "");
         }
     }
 
-    public static TrashPage of(String search, TrashQuery.Found found, long offset, Predicate<GroupingKey> mayRestore) {
-        SortedMap<Long, Supplier<Row>> latestFirst = new TreeMap<>(Comparator.reverseOrder());
-        found.deletions().forEach(each -> latestFirst.put(each.id(), () -> Row.of(each, mayRestore)));
-        found.seriesDeletions().forEach(each -> latestFirst.put(each.id(), () -> Row.of(each, mayRestore)));
-        Paging paging = new Paging(offset, latestFirst.size());
+    public static TrashPage of(String search, TrashQuery.Result matches, long offset, Predicate<GroupingKey> canRestore) {
+        SortedMap<Long, Supplier<Row>> rowsNewestFirst = new TreeMap<>(Comparator.reverseOrder());
+        matches.deletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));
+        matches.seriesDeletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));
+        Paging paging = new Paging(offset, rowsNewestFirst.size());
         return new TrashPage(
                 search,
-                paging.of(List.copyOf(latestFirst.values())).stream()
+                paging.slice(List.copyOf(rowsNewestFirst.values())).stream()
                         .map(Supplier::get)
                         .toList(),
                 paging,
-                found.groups().size(),
-                found.series(),
-                found.groups().stream().allMatch(mayRestore)
-                        && found.seriesDeletions().stream().allMatch(each -> mayRestore.test(each.group())),
-                found.jumps());
+                matches.groupKeys().size(),
+                matches.seriesCount(),
+                matches.groupKeys().stream().allMatch(canRestore)
+                        && matches.seriesDeletions().stream().allMatch(each -> canRestore.test(each.group())),
+                matches.spikeCheck());
     }
 
     /**
      * Returns the API URL that restores the groups or series that match the search.
      *
-     * @param id the ID of the deletion to restore from, or an empty string for all deletions
+     * @param deletionId the ID of the deletion to restore from, or an empty string for all deletions
      */
-    public String restoring(String id) {
-        return Links.to(
+    public String restoreUrl(String deletionId) {
+        return Links.buildUrl(
                 "api/v2/trash/restore",
                 SearchQuery.PARAMETER,
                 search,
                 TrashQuery.DELETION,
-                id,
+                deletionId,
                 "all",
-                id.isEmpty() ? "true" : "");
+                deletionId.isEmpty() ? "true" : "");
     }
 }

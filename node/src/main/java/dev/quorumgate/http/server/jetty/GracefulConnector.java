@@ -31,21 +31,21 @@ public class GracefulConnector extends ServerConnector {
     /** The idle timeout during shutdown. It is short, because every Prometheus server keeps an idle connection open. */
     private static final Duration STOPPING_IDLE_TIMEOUT = Duration.ofMillis(500);
 
-    private static final long CHECK_MILLIS = 200;
+    private static final long CHECK_INTERVAL_MILLIS = 200;
     private static final int KEEPALIVE_SECONDS = 60;
 
-    private final BooleanSupplier hasRoom;
+    private final BooleanSupplier canKeepAlive;
 
     /**
      * Creates the connector.
      *
      * @param acceptors the number of acceptor threads, or -1 for Jetty's default
-     * @param hasRoom returns whether idle connections may stay open between requests
+     * @param canKeepAlive returns whether idle connections may stay open between requests
      */
     @SuppressWarnings("this-escape") // Jetty's setter only stores the value
-    public GracefulConnector(Server server, int acceptors, BooleanSupplier hasRoom, ConnectionFactory... factories) {
+    public GracefulConnector(Server server, int acceptors, BooleanSupplier canKeepAlive, ConnectionFactory... factories) {
         super(server, CoalescingExecutor.of(server.getThreadPool()), null, null, acceptors, 1, factories);
-        this.hasRoom = hasRoom;
+        this.canKeepAlive = canKeepAlive;
         setShutdownIdleTimeout(STOPPING_IDLE_TIMEOUT.toMillis());
     }
 
@@ -59,7 +59,7 @@ public class GracefulConnector extends ServerConnector {
             client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
         }
         PeekingEndPoint connection = new PeekingEndPoint(
-                client, selector, key, getScheduler(), getExecutor(), () -> !isShutdown() && hasRoom.getAsBoolean());
+                client, selector, key, getScheduler(), getExecutor(), () -> !isShutdown() && canKeepAlive.getAsBoolean());
         connection.setIdleTimeout(getIdleTimeout());
         return connection;
     }
@@ -73,14 +73,14 @@ public class GracefulConnector extends ServerConnector {
     public CompletableFuture<Void> shutdown() {
         CompletableFuture<Void> stopped = super.shutdown();
         for (EndPoint client : getConnectedEndPoints()) {
-            if (PeekingEndPoint.http(client) instanceof HTTP2Connection http2) {
+            if (PeekingEndPoint.httpConnectionOf(client) instanceof HTTP2Connection http2) {
                 if (!http2.getSession().getStreams().isEmpty()) {
                     client.setIdleTimeout(STOP_TIMEOUT.toMillis());
                 }
                 http2.getSession().goAway(GoAwayFrame.GRACEFUL, Callback.NOOP);
             }
         }
-        getScheduler().schedule(this::shortenIdleTimeouts, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        getScheduler().schedule(this::shortenIdleTimeouts, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         return stopped;
     }
 
@@ -90,14 +90,14 @@ public class GracefulConnector extends ServerConnector {
      */
     private void shortenIdleTimeouts() {
         for (EndPoint client : getConnectedEndPoints()) {
-            if (PeekingEndPoint.http(client) instanceof HTTP2Connection http2
+            if (PeekingEndPoint.httpConnectionOf(client) instanceof HTTP2Connection http2
                     && http2.getSession().getStreams().isEmpty()
                     && client.getIdleTimeout() > STOPPING_IDLE_TIMEOUT.toMillis()) {
                 client.setIdleTimeout(STOPPING_IDLE_TIMEOUT.toMillis());
             }
         }
         if (!getConnectedEndPoints().isEmpty()) {
-            getScheduler().schedule(this::shortenIdleTimeouts, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            getScheduler().schedule(this::shortenIdleTimeouts, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -24,10 +24,10 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
      * The size of the request line and headers that is exempt from the memory budget, so that other clients cannot
      * block typical requests.
      */
-    private static final int USUAL_BYTES = 8 << 10;
+    private static final int EXEMPT_BYTES = 8 << 10;
 
     /** The estimated heap usage per header byte. The parser's buffer doubles when full, and its content is copied. */
-    private static final int BYTES_PER_BYTE = 4;
+    private static final int HEAP_PER_HEADER_BYTE = 4;
 
     private final MemoryBudget budget;
 
@@ -41,7 +41,7 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
         HttpConnection connection = new HttpConnection(getHttpConfiguration(), connector, client) {
             @Override
             protected HttpParser newHttpParser(HttpCompliance compliance) {
-                return new Parser(
+                return new BudgetedParser(
                         (HttpParser.RequestHandler)
                                 super.newHttpParser(compliance).getHandler(),
                         compliance);
@@ -49,19 +49,19 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
 
             @Override
             public void onClose(Throwable cause) {
-                ((Parser) getParser()).release(true);
+                ((BudgetedParser) getParser()).releaseMemory(true);
                 super.onClose(cause);
             }
         };
         return configure(connection, connector, client);
     }
 
-    private final class Parser extends HttpParser {
-        private final MemoryBudget.Share memory = budget.share();
-        private int countedBytes = USUAL_BYTES;
-        private boolean isGone;
+    private final class BudgetedParser extends HttpParser {
+        private final MemoryBudget.Lease memory = budget.newLease();
+        private int countedBytes = EXEMPT_BYTES;
+        private boolean isClosed;
 
-        Parser(RequestHandler handler, HttpCompliance compliance) {
+        BudgetedParser(RequestHandler handler, HttpCompliance compliance) {
             super(handler, getHttpConfiguration().getRequestHeaderSize(), compliance);
             setHeaderCacheSize(0); // the cache takes 100 kB per connection, from the second request on
         }
@@ -69,8 +69,8 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
         @Override
         public boolean parseNext(ByteBuffer bytes) {
             if ((inHeaderState() || isState(State.TRAILER))
-                    && getHeaderLength() > USUAL_BYTES
-                    && !count(getHeaderLength())) {
+                    && getHeaderLength() > EXEMPT_BYTES
+                    && !tryToReserveMemory(getHeaderLength())) {
                 BufferUtil.clear(bytes);
                 badMessage(
                         new HttpException.RuntimeException(
@@ -83,24 +83,24 @@ public final class HeaderLimitingConnectionFactory extends HttpConnectionFactory
 
         @Override
         public void reset() {
-            release(false);
+            releaseMemory(false);
             super.reset();
         }
 
-        private synchronized boolean count(int length) {
+        private synchronized boolean tryToReserveMemory(int length) {
             try {
-                memory.take(isGone ? 0 : (long) BYTES_PER_BYTE * (length - countedBytes));
+                memory.acquire(isClosed ? 0 : (long) HEAP_PER_HEADER_BYTE * (length - countedBytes));
                 countedBytes = length;
                 return true;
-            } catch (RequestException full) {
+            } catch (RequestException exhausted) {
                 return false;
             }
         }
 
-        synchronized void release(boolean forGood) {
-            isGone |= forGood;
-            if (countedBytes > USUAL_BYTES) {
-                countedBytes = USUAL_BYTES;
+        synchronized void releaseMemory(boolean isClosing) {
+            isClosed |= isClosing;
+            if (countedBytes > EXEMPT_BYTES) {
+                countedBytes = EXEMPT_BYTES;
                 memory.close();
             }
         }

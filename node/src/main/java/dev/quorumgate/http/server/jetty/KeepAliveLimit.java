@@ -19,36 +19,36 @@ public final class KeepAliveLimit extends Handler.Wrapper {
      * The longest URI or header value after which a connection is kept alive. A connection's parser retains the buffers
      * of its longest request.
      */
-    private static final int KEPT_CHARS_MAX = 4 << 10;
+    private static final int RETAINED_CHARS_MAX = 4 << 10;
 
-    private final BooleanSupplier hasRoom;
+    private final BooleanSupplier canKeepAlive;
 
     /**
      * Creates the handler.
      *
-     * @param hasRoom returns whether connections may stay open between requests
+     * @param canKeepAlive returns whether connections may stay open between requests
      */
-    public KeepAliveLimit(BooleanSupplier hasRoom) {
-        this.hasRoom = hasRoom;
+    public KeepAliveLimit(BooleanSupplier canKeepAlive) {
+        this.canKeepAlive = canKeepAlive;
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         if (request.getConnectionMetaData().getConnection() instanceof HTTP2Connection http2) {
-            if (!hasRoom.getAsBoolean()) {
+            if (!canKeepAlive.getAsBoolean()) {
                 http2.getSession().goAway(GoAwayFrame.GRACEFUL, Callback.NOOP);
             }
-        } else if (!hasRoom.getAsBoolean() || isLong(request)) {
+        } else if (!canKeepAlive.getAsBoolean() || hasLongUriOrHeader(request)) {
             response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
         }
         return super.handle(request, response, callback);
     }
 
-    private static boolean isLong(Request request) {
+    private static boolean hasLongUriOrHeader(Request request) {
         int longest = String.valueOf(request.getHttpURI().getPathQuery()).length();
         for (HttpField header : request.getHeaders()) {
             longest = Math.max(longest, header.getValue().length());
         }
-        return longest > KEPT_CHARS_MAX;
+        return longest > RETAINED_CHARS_MAX;
     }
 }

@@ -25,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeekingEndPoint extends SocketChannelEndPoint {
     /** The read-ahead limit. A disconnect is not detected if more unread bytes precede it. */
-    static final int AHEAD_BYTES_MAX = 16 << 10;
+    static final int READ_AHEAD_BYTES_MAX = 16 << 10;
 
-    private static final int PART_BYTES = 1 << 10;
+    private static final int CHUNK_BYTES = 1 << 10;
 
     private final Executor executor;
-    private final BooleanSupplier hasRoom;
-    private final Object reading = new Object();
+    private final BooleanSupplier canKeepAlive;
+    private final Object readLock = new Object();
     /** Bytes that were read from the socket but not yet consumed by Jetty. */
-    private ByteBuffer ahead = BufferUtil.EMPTY_BUFFER;
+    private ByteBuffer readAhead = BufferUtil.EMPTY_BUFFER;
 
     /** True if bytes have arrived since the server last wrote, or since the connection opened. */
-    private volatile boolean wasSentSomething;
+    private volatile boolean hasReadSinceWrite;
 
     /**
      * Creates the endpoint.
      *
-     * @param hasRoom returns whether idle connections may stay open between requests
+     * @param canKeepAlive returns whether idle connections may stay open between requests
      */
     PeekingEndPoint(
             SocketChannel channel,
@@ -49,10 +49,10 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
             SelectionKey key,
             Scheduler scheduler,
             Executor executor,
-            BooleanSupplier hasRoom) {
+            BooleanSupplier canKeepAlive) {
         super(channel, selector, key, scheduler);
         this.executor = executor;
-        this.hasRoom = hasRoom;
+        this.canKeepAlive = canKeepAlive;
     }
 
     /**
@@ -61,13 +61,13 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
      */
     @Override
     protected void onIdleExpired(TimeoutException timeout) {
-        if (!isBetweenRequests() || !hasRoom.getAsBoolean()) {
+        if (!isBetweenRequests() || !canKeepAlive.getAsBoolean()) {
             super.onIdleExpired(timeout);
         }
     }
 
     /** Returns an endpoint's HTTP connection, unwrapping TLS if present. */
-    static @Nullable Connection http(EndPoint client) {
+    static @Nullable Connection httpConnectionOf(EndPoint client) {
         return client.getConnection() instanceof SslConnection tls
                 ? tls.getSslEndPoint().getConnection()
                 : client.getConnection();
@@ -77,25 +77,25 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
      * Returns a non-blocking check for whether a request's client has closed the connection or cancelled its HTTP/2
      * stream. Any thread may run the check until the response is sent.
      */
-    public static BooleanSupplier hasClientGone(Request request) {
+    public static BooleanSupplier newDisconnectCheck(Request request) {
         Connection connection = request.getConnectionMetaData().getConnection();
         EndPoint client = connection.getEndPoint();
         if (connection instanceof HTTP2Connection http2) {
-            int stream = Integer.parseInt(request.getId());
+            int streamId = Integer.parseInt(request.getId());
             // Jetty reads an HTTP/2 connection continuously, and removes streams that were reset.
-            return () -> !client.isOpen() || http2.getSession().getStream(stream) == null;
+            return () -> !client.isOpen() || http2.getSession().getStream(streamId) == null;
         }
         EndPoint socket = client instanceof SslConnection.SslEndPoint tls
                 ? tls.getSslConnection().getEndPoint()
                 : client;
-        return socket instanceof PeekingEndPoint peeking ? peeking::isEndedByClient : () -> !socket.isOpen();
+        return socket instanceof PeekingEndPoint peeking ? peeking::isClosedByClient : () -> !socket.isOpen();
     }
 
     private boolean isBetweenRequests() {
         if (isOutputShutdown() || isInputShutdown()) {
             return false; // half-closed
         }
-        Connection connection = http(this);
+        Connection connection = httpConnectionOf(this);
         if (connection instanceof HTTP2Connection http2) {
             return http2.getSession().getStreams().isEmpty();
         }
@@ -104,27 +104,27 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
                 && connection.getMessagesIn() <= connection.getMessagesOut()
                 // Before the first request, the TLS handshake may still be in progress.
                 && (connection == getConnection() || connection.getMessagesIn() > 0)
-                && !wasSentSomething
+                && !hasReadSinceWrite
                 && !getWriteFlusher().isPending();
     }
 
     /** Returns whether the client has closed or half-closed the connection. Does not block. */
-    boolean isEndedByClient() {
-        synchronized (reading) {
+    boolean isClosedByClient() {
+        synchronized (readLock) {
             if (!isOpen() || isInputShutdown()) {
                 return true;
             }
             try {
                 // If Jetty is waiting for data, it detects EOF itself, and would miss bytes that are read here.
-                while (!isFillInterested() && ahead.remaining() < AHEAD_BYTES_MAX) {
-                    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
-                    int count = getChannel().read(part);
+                while (!isFillInterested() && readAhead.remaining() < READ_AHEAD_BYTES_MAX) {
+                    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+                    int count = getChannel().read(chunk);
                     if (count <= 0) {
                         return count < 0;
                     }
-                    ahead = ByteBuffer.allocate(ahead.remaining() + count)
-                            .put(ahead)
-                            .put(part.flip())
+                    readAhead = ByteBuffer.allocate(readAhead.remaining() + count)
+                            .put(readAhead)
+                            .put(chunk.flip())
                             .flip();
                 }
                 return false;
@@ -136,10 +136,10 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
 
     @Override
     public int fill(ByteBuffer buffer) throws IOException {
-        synchronized (reading) {
-            int count = ahead.hasRemaining() ? BufferUtil.append(buffer, ahead) : super.fill(buffer);
+        synchronized (readLock) {
+            int count = readAhead.hasRemaining() ? BufferUtil.append(buffer, readAhead) : super.fill(buffer);
             if (count > 0) {
-                wasSentSomething = true;
+                hasReadSinceWrite = true;
             }
             return count;
         }
@@ -147,14 +147,14 @@ public final class PeekingEndPoint extends SocketChannelEndPoint {
 
     @Override
     public boolean flush(ByteBuffer... buffers) throws IOException {
-        wasSentSomething = false;
+        hasReadSinceWrite = false;
         return super.flush(buffers);
     }
 
     @Override
     protected void needsFillInterest() {
-        synchronized (reading) {
-            if (!ahead.hasRemaining()) {
+        synchronized (readLock) {
+            if (!readAhead.hasRemaining()) {
                 super.needsFillInterest();
                 return;
             }

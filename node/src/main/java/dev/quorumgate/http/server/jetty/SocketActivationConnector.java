@@ -18,10 +18,10 @@ import org.eclipse.jetty.server.Server;
  * <p>Source: sd_listen_fds(3).
  */
 public final class SocketActivationConnector extends GracefulConnector {
-    private static final String FLAG = "--web.systemd-socket: ";
+    private static final String ERROR_PREFIX = "--web.systemd-socket: ";
 
     private final Selector selector;
-    private final SelectionKey connections;
+    private final SelectionKey acceptKey;
 
     public SocketActivationConnector(
             Server server, ServerSocketChannel socket, BooleanSupplier hasRoom, ConnectionFactory... factories)
@@ -33,7 +33,7 @@ public final class SocketActivationConnector extends GracefulConnector {
         // its own selector.
         socket.configureBlocking(false);
         selector = Selector.open();
-        connections = socket.register(selector, SelectionKey.OP_ACCEPT);
+        acceptKey = socket.register(selector, SelectionKey.OP_ACCEPT);
     }
 
     /**
@@ -42,12 +42,12 @@ public final class SocketActivationConnector extends GracefulConnector {
      * @param environment the environment variables, in which systemd gives the number of sockets and the target process
      * @throws IOException unless exactly one listening TCP socket was passed; the message includes the remedy
      */
-    public static ServerSocketChannel take(Map<String, String> environment) throws IOException {
-        String own = Long.toString(ProcessHandle.current().pid());
-        String count = own.equals(environment.get("LISTEN_PID")) ? environment.getOrDefault("LISTEN_FDS", "") : "";
+    public static ServerSocketChannel inheritedSocket(Map<String, String> environment) throws IOException {
+        String pid = Long.toString(ProcessHandle.current().pid());
+        String count = pid.equals(environment.get("LISTEN_PID")) ? environment.getOrDefault("LISTEN_FDS", "") : "";
         if (!count.isEmpty() && !count.equals("1")) {
             throw new IOException(
-                    FLAG + "systemd passes " + count
+                    ERROR_PREFIX + "systemd passes " + count
                             + " sockets, and this node supports only one; leave one ListenStream= in the socket unit, or use --web.listen-address");
         }
         Channel channel = System.inheritedChannel();
@@ -55,7 +55,7 @@ public final class SocketActivationConnector extends GracefulConnector {
             return socket;
         }
         throw new IOException(
-                FLAG
+                ERROR_PREFIX
                         + (channel == null
                                 ? "no socket activation file descriptors found"
                                 : "not a listening TCP socket")
@@ -64,7 +64,7 @@ public final class SocketActivationConnector extends GracefulConnector {
 
     @Override
     public void accept(int acceptor) throws IOException {
-        if (selector.select() > 0 && selector.selectedKeys().remove(connections)) {
+        if (selector.select() > 0 && selector.selectedKeys().remove(acceptKey)) {
             super.accept(acceptor);
         }
     }
@@ -75,7 +75,7 @@ public final class SocketActivationConnector extends GracefulConnector {
      */
     @Override
     public void close() {
-        connections.cancel();
+        acceptKey.cancel();
         selector.wakeup();
     }
 }

@@ -23,28 +23,28 @@ public final class StreamResetRateControl implements RateControl {
      * The number of finished streams to track. It is several times the concurrent stream limit, because a client may
      * open new streams before resetting finished ones.
      */
-    private static final int REMEMBERED = 512;
+    private static final int TRACKED_STREAMS_MAX = 512;
 
     /**
      * The number of resets per stream that are exempt from rate control. Jetty also counts its own resets, and both
      * sides reset a stream that is rejected before its body has arrived.
      */
-    private static final int FREE_RESETS = 2;
+    private static final int EXEMPT_RESETS = 2;
 
-    private final RateControl others;
+    private final RateControl delegate;
 
     /** The remaining exempt resets by stream ID, oldest response first. */
-    private final Map<Integer, Integer> free = new LinkedHashMap<>();
+    private final Map<Integer, Integer> exemptResets = new LinkedHashMap<>();
 
     /** Signals that a stream's response was sent. A session can reach its rate control only through events. */
-    private record Answered(int stream) {}
+    private record ResponseSent(int streamId) {}
 
-    private StreamResetRateControl(RateControl others) {
-        this.others = others;
+    private StreamResetRateControl(RateControl delegate) {
+        this.delegate = delegate;
     }
 
     /** Wraps the rate control of each connection that the factory creates. */
-    public static void addTo(HTTP2ServerConnectionFactory factory) {
+    public static void install(HTTP2ServerConnectionFactory factory) {
         RateControl.Factory original = factory.getRateControlFactory();
         factory.setRateControlFactory(new RateControl.Factory() {
             @Override
@@ -55,8 +55,8 @@ public final class StreamResetRateControl implements RateControl {
         factory.addEventListener(new HTTP2Session.FrameListener() {
             @Override
             public void onOutgoingFrame(Session session, Frame frame) {
-                if (frame instanceof HeadersFrame response && session instanceof HTTP2Session own) {
-                    own.getParser().rateControlOnEvent(new Answered(response.getStreamId()));
+                if (frame instanceof HeadersFrame response && session instanceof HTTP2Session http2Session) {
+                    http2Session.getParser().rateControlOnEvent(new ResponseSent(response.getStreamId()));
                 }
             }
         });
@@ -64,17 +64,17 @@ public final class StreamResetRateControl implements RateControl {
 
     @Override
     public synchronized boolean onEvent(Object event) {
-        if (event instanceof Answered response) {
-            free.put(response.stream(), FREE_RESETS);
-            if (free.size() > REMEMBERED) {
-                free.remove(free.keySet().iterator().next());
+        if (event instanceof ResponseSent response) {
+            exemptResets.put(response.streamId(), EXEMPT_RESETS);
+            if (exemptResets.size() > TRACKED_STREAMS_MAX) {
+                exemptResets.remove(exemptResets.keySet().iterator().next());
             }
             return true;
         }
-        if (event instanceof ResetFrame reset && free.getOrDefault(reset.getStreamId(), 0) > 0) {
-            free.merge(reset.getStreamId(), -1, Integer::sum);
+        if (event instanceof ResetFrame reset && exemptResets.getOrDefault(reset.getStreamId(), 0) > 0) {
+            exemptResets.merge(reset.getStreamId(), -1, Integer::sum);
             return true;
         }
-        return others.onEvent(event);
+        return delegate.onEvent(event);
     }
 }

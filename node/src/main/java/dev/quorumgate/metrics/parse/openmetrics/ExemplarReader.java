@@ -3,7 +3,7 @@ package dev.quorumgate.metrics.parse.openmetrics;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.parse.text.TextScanner;
-import dev.quorumgate.metrics.parse.text.TextStrings;
+import dev.quorumgate.metrics.parse.text.TextElementReader;
 import dev.quorumgate.metrics.parse.text.Token;
 import dev.quorumgate.metrics.parse.text.UnixSeconds;
 import dev.quorumgate.proto.client.Exemplar;
@@ -20,82 +20,82 @@ final class ExemplarReader {
     private static final int LABELS_LENGTH_MAX = 128;
 
     private final TextScanner scanner;
-    private final TextStrings strings;
+    private final TextElementReader elements;
 
-    ExemplarReader(TextScanner scanner, TextStrings strings) {
+    ExemplarReader(TextScanner scanner, TextElementReader elements) {
         this.scanner = scanner;
-        this.strings = strings;
+        this.elements = elements;
     }
 
     /** Reads an exemplar, starting at its {@code #}. The caller must check that the line ends afterwards. */
     Exemplar read() throws MalformedPushException {
-        scanner.skip();
-        scanner.skipBlanks();
+        scanner.skipByte();
+        scanner.skipWhitespace();
         if (scanner.peek() != '{') {
-            throw scanner.error("expected '{' at start of exemplar, found " + found());
+            throw scanner.newError("expected '{' at start of exemplar, found " + quoteCurrentByte());
         }
         Exemplar.Builder exemplar = Exemplar.newBuilder();
         readLabels(exemplar);
-        exemplar.setValue(strings.readFloat("value of the exemplar"));
-        scanner.skipBlanks();
-        if (!scanner.atLineEnd()) {
-            exemplar.setTimestamp(UnixSeconds.ofSeconds(strings.readTime()));
-            scanner.skipBlanks();
+        exemplar.setValue(elements.readFloat("value of the exemplar"));
+        scanner.skipWhitespace();
+        if (!scanner.isAtLineEnd()) {
+            exemplar.setTimestamp(UnixSeconds.toTimestamp(elements.readTimestamp()));
+            scanner.skipWhitespace();
         }
         return exemplar.build();
     }
 
     private void readLabels(Exemplar.Builder exemplar) throws MalformedPushException {
-        Set<String> taken = new HashSet<>();
+        Set<String> seenNames = new HashSet<>();
         int length = 0;
-        scanner.skip();
-        scanner.skipBlanks();
+        scanner.skipByte();
+        scanner.skipWhitespace();
         while (scanner.peek() != '}') {
             LabelPair label = readLabel();
-            length += length(label.getName()) + length(label.getValue());
+            length += countCodePoints(label.getName()) + countCodePoints(label.getValue());
             if (length > LABELS_LENGTH_MAX) {
-                throw scanner.error("labels of the exemplar have more than " + LABELS_LENGTH_MAX + " characters");
+                throw scanner.newError("labels of the exemplar have more than " + LABELS_LENGTH_MAX + " characters");
             }
-            if (!taken.add(label.getName())) {
-                throw scanner.error("duplicate label names for the exemplar");
+            if (!seenNames.add(label.getName())) {
+                throw scanner.newError("duplicate label names for the exemplar");
             }
             exemplar.addLabel(label);
-            scanner.skipBlanks();
+            scanner.skipWhitespace();
             if (scanner.peek() == ',') {
-                scanner.skip();
-                scanner.skipBlanks();
+                scanner.skipByte();
+                scanner.skipWhitespace();
             } else if (scanner.peek() != '}') {
-                throw scanner.error("unexpected end of label value " + GoQuote.quote(label.getValue()));
+                throw scanner.newError("unexpected end of label value " + GoQuote.quote(label.getValue()));
             }
         }
-        scanner.skip();
-        scanner.skipBlanks();
+        scanner.skipByte();
+        scanner.skipWhitespace();
     }
 
     private LabelPair readLabel() throws MalformedPushException {
-        Token nameToken = strings.readLabelName();
+        Token nameToken = elements.readLabelName();
         if (nameToken.isEmpty()) {
-            throw scanner.error("invalid label name for the exemplar");
+            throw scanner.newError("invalid label name for the exemplar");
         }
-        String name = strings.labelName(nameToken);
-        scanner.skipBlanks();
+        String name = elements.toLabelName(nameToken);
+        scanner.skipWhitespace();
         if (scanner.peek() != '=') {
-            throw scanner.error("expected '=' after label name, found " + found());
+            throw scanner.newError("expected '=' after label name, found " + quoteCurrentByte());
         }
-        scanner.skip();
-        Token valueToken = strings.readLabelValue();
-        String value = valueToken.text();
+        scanner.skipByte();
+        Token valueToken = elements.readLabelValue();
+        String value = valueToken.decodeUtf8();
         if (value == null) {
-            throw scanner.error("invalid label value ", valueToken);
+            throw scanner.newError("invalid label value ", valueToken);
         }
         return LabelPair.newBuilder().setName(name).setValue(value).build();
     }
 
-    private String found() throws MalformedPushException {
+    private String quoteCurrentByte() throws MalformedPushException {
         return GoQuote.quoteByte(scanner.peek());
     }
 
-    private static int length(String text) {
+    private static int countCodePoints(String text) {
         return text.codePointCount(0, text.length());
     }
 }

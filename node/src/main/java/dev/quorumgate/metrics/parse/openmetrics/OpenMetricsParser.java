@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.text.TextScanner;
-import dev.quorumgate.metrics.parse.text.TextStrings;
+import dev.quorumgate.metrics.parse.text.TextElementReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -22,8 +22,8 @@ public final class OpenMetricsParser {
     private OpenMetricsParser() {}
 
     /** Returns whether the body's last line is {@code # EOF}, as OpenMetrics requires. */
-    public static boolean isTerminated(byte[] body, int length) {
-        return terminator(body, length).isPresent();
+    public static boolean endsWithEofMarker(byte[] body, int length) {
+        return findEofMarker(body, length).isPresent();
     }
 
     /**
@@ -35,29 +35,29 @@ public final class OpenMetricsParser {
      */
     public static List<PushedFamily> parse(byte[] body, int length, NameRules rules, ParserMemory memory)
             throws MalformedPushException {
-        OptionalInt terminator = terminator(body, length);
-        TextScanner scanner = new TextScanner(body, terminator.orElse(length), memory);
-        TextStrings strings = new TextStrings(scanner, rules);
+        OptionalInt eofOffset = findEofMarker(body, length);
+        TextScanner scanner = new TextScanner(body, eofOffset.orElse(length), memory);
+        TextElementReader elements = new TextElementReader(scanner, rules);
         OpenMetricsFamilies families = new OpenMetricsFamilies(scanner);
-        OpenMetricsDescriptor descriptor = new OpenMetricsDescriptor(scanner, strings, families);
-        OpenMetricsSample sample = new OpenMetricsSample(scanner, strings, families);
+        MetadataLineReader metadataReader = new MetadataLineReader(scanner, elements, families);
+        SampleLineReader sampleReader = new SampleLineReader(scanner, elements, families);
         while (scanner.nextLine()) {
             if (scanner.peek() == '#') {
-                descriptor.read();
-            } else if (!scanner.atLineEnd()) {
-                sample.read();
+                metadataReader.read();
+            } else if (!scanner.isAtLineEnd()) {
+                sampleReader.read();
             }
         }
-        if (terminator.isEmpty()) {
-            throw scanner.error("the last line is not \"# EOF\"");
+        if (eofOffset.isEmpty()) {
+            throw scanner.newError("the last line is not \"# EOF\"");
         }
-        return families.close();
+        return families.build();
     }
 
     /** Returns the offset of {@code # EOF}, or empty if that marker is not the last non-empty line. */
-    private static OptionalInt terminator(byte[] body, int length) {
+    private static OptionalInt findEofMarker(byte[] body, int length) {
         int end = length;
-        while (end > 0 && (body[end - 1] == '\n' || TextScanner.isPadding(body[end - 1]))) {
+        while (end > 0 && (body[end - 1] == '\n' || TextScanner.isTrailingWhitespace(body[end - 1]))) {
             end--;
         }
         int start = end - EOF.length;

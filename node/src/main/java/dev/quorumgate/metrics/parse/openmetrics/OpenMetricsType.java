@@ -33,70 +33,70 @@ enum OpenMetricsType {
     UNKNOWN(MetricType.UNTYPED, "");
 
     private static final String CREATED_SUFFIX = "_created";
-    private static final Map<String, SamplePart> BARE = Map.of("", VALUE);
-    private static final Map<String, SamplePart> OF_INFO = Map.of("_info", VALUE);
-    private static final Map<String, SamplePart> OF_COUNTER = Map.of("_total", VALUE, CREATED_SUFFIX, CREATED);
-    private static final Map<String, SamplePart> OF_SUMMARY =
+    private static final Map<String, SamplePart> NO_SUFFIX = Map.of("", VALUE);
+    private static final Map<String, SamplePart> INFO_SUFFIXES = Map.of("_info", VALUE);
+    private static final Map<String, SamplePart> COUNTER_SUFFIXES = Map.of("_total", VALUE, CREATED_SUFFIX, CREATED);
+    private static final Map<String, SamplePart> SUMMARY_SUFFIXES =
             Map.of("", VALUE, COUNT_SUFFIX, COUNT, SUM_SUFFIX, SUM, CREATED_SUFFIX, CREATED);
-    private static final Map<String, SamplePart> OF_HISTOGRAM =
+    private static final Map<String, SamplePart> HISTOGRAM_SUFFIXES =
             Map.of(BUCKET_SUFFIX, VALUE, COUNT_SUFFIX, COUNT, SUM_SUFFIX, SUM, CREATED_SUFFIX, CREATED);
-    private static final Map<String, SamplePart> OF_GAUGEHISTOGRAM =
+    private static final Map<String, SamplePart> GAUGEHISTOGRAM_SUFFIXES =
             Map.of(BUCKET_SUFFIX, VALUE, "_gcount", COUNT, "_gsum", SUM);
 
-    private final MetricType kept;
-    private final String keptSuffix;
+    private final MetricType storedType;
+    private final String storedSuffix;
 
-    OpenMetricsType(MetricType kept, String keptSuffix) {
-        this.kept = kept;
-        this.keptSuffix = keptSuffix;
+    OpenMetricsType(MetricType storedType, String storedSuffix) {
+        this.storedType = storedType;
+        this.storedSuffix = storedSuffix;
     }
 
     private Map<String, SamplePart> partsBySuffix() {
         return switch (this) {
-            case COUNTER -> OF_COUNTER;
-            case HISTOGRAM -> OF_HISTOGRAM;
-            case GAUGEHISTOGRAM -> OF_GAUGEHISTOGRAM;
-            case SUMMARY -> OF_SUMMARY;
-            case INFO -> OF_INFO;
-            case GAUGE, STATESET, UNKNOWN -> BARE;
+            case COUNTER -> COUNTER_SUFFIXES;
+            case HISTOGRAM -> HISTOGRAM_SUFFIXES;
+            case GAUGEHISTOGRAM -> GAUGEHISTOGRAM_SUFFIXES;
+            case SUMMARY -> SUMMARY_SUFFIXES;
+            case INFO -> INFO_SUFFIXES;
+            case GAUGE, STATESET, UNKNOWN -> NO_SUFFIX;
         };
     }
 
     /** Returns the type for the lowercase keyword of a TYPE line, or empty if the keyword is unknown. */
-    static Optional<OpenMetricsType> of(String word) {
-        return Arrays.stream(values()).filter(type -> type.word().equals(word)).findFirst();
+    static Optional<OpenMetricsType> of(String keyword) {
+        return Arrays.stream(values()).filter(type -> type.keyword().equals(keyword)).findFirst();
     }
 
     /** Returns the comma-separated keywords of all types, for error messages. */
-    static String words() {
-        return Arrays.stream(values()).map(OpenMetricsType::word).collect(Collectors.joining(", "));
+    static String formatKeywords() {
+        return Arrays.stream(values()).map(OpenMetricsType::keyword).collect(Collectors.joining(", "));
     }
 
-    String word() {
+    String keyword() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    MetricType kept() {
-        return kept;
+    MetricType storedType() {
+        return storedType;
     }
 
     /**
      * Returns the name under which a family is stored, which includes the {@code _total} or {@code _info} suffix of its
      * series.
      */
-    String keptName(String familyName) {
-        return familyName + keptSuffix;
+    String storedName(String familyName) {
+        return familyName + storedSuffix;
     }
 
     /**
      * Returns the metric component that a sample name suffix denotes, or empty if this type does not allow the suffix.
      */
-    Optional<SamplePart> part(String suffix) {
+    Optional<SamplePart> partForSuffix(String suffix) {
         return Optional.ofNullable(partsBySuffix().get(suffix));
     }
 
     /** Returns the sample name suffix for a metric component, which this type must support. */
-    String suffix(SamplePart part) {
+    String suffixFor(SamplePart part) {
         return partsBySuffix().entrySet().stream()
                 .filter(each -> each.getValue() == part)
                 .findFirst()
@@ -105,7 +105,7 @@ enum OpenMetricsType {
     }
 
     /** Formats the valid sample names of a family, for error messages. */
-    String sampleNames(String familyName) {
+    String formatSampleNames(String familyName) {
         return partsBySuffix().keySet().stream()
                 .sorted()
                 .map(suffix -> GoQuote.quote(familyName + suffix))
@@ -113,7 +113,7 @@ enum OpenMetricsType {
     }
 
     /** Returns whether a sample may carry an exemplar. Only counter values and histogram buckets may. */
-    boolean takesExemplars(SamplePart part) {
-        return part == VALUE && (this == COUNTER || kept.hasBuckets());
+    boolean allowsExemplars(SamplePart part) {
+        return part == VALUE && (this == COUNTER || storedType.hasBuckets());
     }
 }

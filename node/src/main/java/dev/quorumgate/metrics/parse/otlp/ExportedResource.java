@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param attributes the resource attributes
  * @param refused the data points that were rejected during parsing
  * @param fingerprint a hash of the resource and all data points with their timestamps; a retry has the same hash
- * @param isDistinct true if the resource attributes or high-resolution timestamps rule out an identical export from
+ * @param hasUniqueContent true if the resource attributes or high-resolution timestamps rule out an identical export from
  *     another process
  */
 public record ExportedResource(
@@ -29,46 +29,46 @@ public record ExportedResource(
         List<ExportedFamily> families,
         RefusedPoints refused,
         long fingerprint,
-        boolean isDistinct) {
+        boolean hasUniqueContent) {
     /**
      * Returns the resources of a request with siblings marked. Siblings share a job, process name and timestamp, but
      * differ in their attributes. Collectors produce them, and they must not be mistaken for one process whose
      * attributes change.
      */
-    static List<ExportedResource> markingSiblings(List<ExportedResource> all) {
-        if (all.size() < 2) {
-            return all;
+    static List<ExportedResource> markSiblings(List<ExportedResource> resources) {
+        if (resources.size() < 2) {
+            return resources;
         }
-        Map<List<?>, Set<Long>> alike = all.stream()
+        Map<List<?>, Set<Long>> hashesBySiblingKey = resources.stream()
                 .collect(Collectors.groupingBy(
-                        ExportedResource::moment,
-                        Collectors.mapping(each -> each.process.resource(), Collectors.toSet())));
-        return all.stream()
-                .map(each -> alike.getOrDefault(each.moment(), Set.of()).size() < 2
-                        ? each
+                        ExportedResource::siblingKey,
+                        Collectors.mapping(resource -> resource.process.resourceHash(), Collectors.toSet())));
+        return resources.stream()
+                .map(resource -> hashesBySiblingKey.getOrDefault(resource.siblingKey(), Set.of()).size() < 2
+                        ? resource
                         : new ExportedResource(
-                                each.job,
-                                each.attributes,
-                                each.process.asSibling(),
-                                each.families,
-                                each.refused,
-                                each.fingerprint,
-                                each.isDistinct))
+                                resource.job,
+                                resource.attributes,
+                                resource.process.withSiblingTrait(),
+                                resource.families,
+                                resource.refused,
+                                resource.fingerprint,
+                                resource.hasUniqueContent))
                 .toList();
     }
 
-    private List<?> moment() {
-        return List.<Object>of(job, process.name(), process.timeNanos());
+    private List<?> siblingKey() {
+        return List.<Object>of(job, process.nameHash(), process.timeNanos());
     }
 
     /**
      * Returns the grouping key: the job, plus each of the given labels for which the resource has a non-empty
      * attribute.
      */
-    public GroupingKey key(List<String> labelNames) {
+    public GroupingKey groupingKey(List<String> labelNames) {
         List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));
         if (!labelNames.isEmpty()) {
-            Attributes.labels(attributes, OtlpNames::resourceLabel).stream()
+            OtlpAttributes.toLabels(attributes, OtlpNames::toResourceLabelName).stream()
                     .filter(label ->
                             labelNames.contains(label.name()) && !label.value().isEmpty())
                     .forEach(labels::add);
@@ -77,7 +77,7 @@ public record ExportedResource(
     }
 
     /** Returns the number of data points, including rejected points. */
-    public long points() {
+    public long pointCount() {
         return refused.count()
                 + families.stream().mapToLong(family -> family.points().size()).sum();
     }

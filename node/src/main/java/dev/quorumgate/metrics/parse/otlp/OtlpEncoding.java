@@ -39,21 +39,21 @@ public enum OtlpEncoding {
      *
      * @throws MalformedPushException if the body cannot be decoded or has too many resources
      */
-    public List<ExportedResource> read(InputStream body) throws MalformedPushException {
-        ExportMetricsServiceRequest request = this == JSON ? OtlpJson.read(body) : protobuf(body);
+    public List<ExportedResource> parseRequest(InputStream body) throws MalformedPushException {
+        ExportMetricsServiceRequest request = this == JSON ? OtlpJson.parseRequest(body) : parseProtobuf(body);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
                     "the export has " + request.getResourceMetricsCount() + " resources, and the limit is "
                             + RESOURCES_MAX,
                     "send smaller batches");
         }
-        return ExportedResource.markingSiblings(request.getResourceMetricsList().stream()
-                .map(ResourceReader::read)
-                .filter(resource -> resource.points() > 0)
+        return ExportedResource.markSiblings(request.getResourceMetricsList().stream()
+                .map(ResourceReader::readMetric)
+                .filter(resource -> resource.pointCount() > 0)
                 .toList());
     }
 
-    private static ExportMetricsServiceRequest protobuf(InputStream body) throws MalformedPushException {
+    private static ExportMetricsServiceRequest parseProtobuf(InputStream body) throws MalformedPushException {
         try {
             return ExportMetricsServiceRequest.parseFrom(body);
         } catch (IOException e) {
@@ -64,7 +64,7 @@ public enum OtlpEncoding {
     }
 
     /** Encodes an export response or an error status. */
-    public byte[] write(Message response) {
-        return this == JSON ? OtlpJson.write(response) : response.toByteArray();
+    public byte[] encodeResponse(Message response) {
+        return this == JSON ? OtlpJson.encodeResponse(response) : response.toByteArray();
     }
 }

@@ -49,47 +49,47 @@ final class OtlpJson {
         this.json = json;
     }
 
-    static ExportMetricsServiceRequest read(InputStream body) throws MalformedPushException {
+    static ExportMetricsServiceRequest parseRequest(InputStream body) throws MalformedPushException {
         ExportMetricsServiceRequest.Builder request = ExportMetricsServiceRequest.newBuilder();
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {
             OtlpJson reader = new OtlpJson(json);
             json.nextToken();
-            reader.message(request);
+            reader.readMessage(request);
             if (json.nextToken() != null) {
-                throw reader.expected("one object in the body; send each in a request of its own");
+                throw reader.unexpectedValueError("one object in the body; send each in a request of its own");
             }
         } catch (JacksonException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
             throw new MalformedPushException("the body is not valid JSON" + line + ": "
-                    + shown(e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
+                    + truncateForError(e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
         }
         return request.build();
     }
 
     /** Reads the current JSON object as a message. Skips unknown fields, as OTLP requires. */
-    private Message message(Message.Builder message) throws MalformedPushException {
+    private Message readMessage(Message.Builder message) throws MalformedPushException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
-            throw expected("an object");
+            throw unexpectedValueError("an object");
         }
         for (String name = json.nextName(); name != null; name = json.nextName()) {
-            FieldDescriptor field = fieldOf(message, name);
+            FieldDescriptor field = findField(message, name);
             if (json.nextToken() == JsonToken.VALUE_NULL || field == null) {
                 json.skipChildren();
             } else if (!field.isRepeated()) {
-                message.setField(field, value(message, field));
+                message.setField(field, readFieldValue(message, field));
             } else if (json.currentToken() == JsonToken.START_ARRAY) {
                 while (json.nextToken() != JsonToken.END_ARRAY) {
-                    message.addRepeatedField(field, value(message, field));
+                    message.addRepeatedField(field, readFieldValue(message, field));
                 }
             } else {
-                throw expected("an array");
+                throw unexpectedValueError("an array");
             }
         }
         return message.build();
     }
 
-    private static @Nullable FieldDescriptor fieldOf(Message.Builder message, String name) {
+    private static @Nullable FieldDescriptor findField(Message.Builder message, String name) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.getJsonName().equals(name) || field.getName().equals(name)) {
                 return field;
@@ -98,19 +98,19 @@ final class OtlpJson {
         return null;
     }
 
-    private Object value(Message.Builder owner, FieldDescriptor field) throws MalformedPushException {
+    private Object readFieldValue(Message.Builder parent, FieldDescriptor field) throws MalformedPushException {
         return switch (field.getType()) {
-            case MESSAGE, GROUP -> message(owner.newBuilderForField(field));
-            case STRING -> string();
-            case BYTES -> bytes(field.getName().endsWith("_id"));
-            case BOOL -> bool();
-            case ENUM -> constant(field);
-            case DOUBLE -> decimal();
-            case FLOAT -> (float) decimal();
-            case INT32, SINT32, SFIXED32 -> (int) integer(Integer.SIZE, true);
-            case UINT32, FIXED32 -> (int) integer(Integer.SIZE, false);
-            case INT64, SINT64, SFIXED64 -> integer(Long.SIZE, true);
-            case UINT64, FIXED64 -> integer(Long.SIZE, false);
+            case MESSAGE, GROUP -> readMessage(parent.newBuilderForField(field));
+            case STRING -> readString();
+            case BYTES -> readBytes(field.getName().endsWith("_id"));
+            case BOOL -> readBoolean();
+            case ENUM -> readEnum(field);
+            case DOUBLE -> readDouble();
+            case FLOAT -> (float) readDouble();
+            case INT32, SINT32, SFIXED32 -> (int) readInteger(Integer.SIZE, true);
+            case UINT32, FIXED32 -> (int) readInteger(Integer.SIZE, false);
+            case INT64, SINT64, SFIXED64 -> readInteger(Long.SIZE, true);
+            case UINT64, FIXED64 -> readInteger(Long.SIZE, false);
         };
     }
 
@@ -118,100 +118,100 @@ final class OtlpJson {
      * Reads a string and replaces unpaired surrogates. JavaScript produces them when it truncates a string, which must
      * not fail the whole export.
      */
-    private String string() throws MalformedPushException {
+    private String readString() throws MalformedPushException {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
-            throw expected("a string");
+            throw unexpectedValueError("a string");
         }
-        return wellFormed(json.getString());
+        return replaceLoneSurrogates(json.getString());
     }
 
-    private static String wellFormed(String text) {
+    private static String replaceLoneSurrogates(String text) {
         return Utf16.isWellFormed(text)
                 ? text
                 : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
-    private ByteString bytes(boolean isId) throws MalformedPushException {
-        String text = string();
+    private ByteString readBytes(boolean isId) throws MalformedPushException {
+        String text = readString();
         try {
             return ByteString.copyFrom(
                     isId
                             ? HexFormat.of().parseHex(text)
                             : Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
         } catch (IllegalArgumentException e) {
-            throw expected(isId ? "hexadecimal digits" : "base64");
+            throw unexpectedValueError(isId ? "hexadecimal digits" : "base64");
         }
     }
 
-    private boolean bool() throws MalformedPushException {
+    private boolean readBoolean() throws MalformedPushException {
         if (!json.currentToken().isBoolean()) {
-            throw expected("true or false");
+            throw unexpectedValueError("true or false");
         }
         return json.getBooleanValue();
     }
 
-    private EnumValueDescriptor constant(FieldDescriptor field) throws MalformedPushException {
-        EnumValueDescriptor named = field.getEnumType().findValueByName(number());
-        return named != null
-                ? named
-                : field.getEnumType().findValueByNumberCreatingIfUnknown((int) integer(Integer.SIZE, true));
+    private EnumValueDescriptor readEnum(FieldDescriptor field) throws MalformedPushException {
+        EnumValueDescriptor byName = field.getEnumType().findValueByName(readNumberText());
+        return byName != null
+                ? byName
+                : field.getEnumType().findValueByNumberCreatingIfUnknown((int) readInteger(Integer.SIZE, true));
     }
 
-    private double decimal() throws MalformedPushException {
-        String text = number();
+    private double readDouble() throws MalformedPushException {
+        String text = readNumberText();
         if (!DOUBLE.matcher(text).matches()) {
-            throw expected("a number");
+            throw unexpectedValueError("a number");
         }
         return Double.parseDouble(text);
     }
 
     /** Reads an integer from its digits, because a double cannot hold a nanosecond timestamp exactly. */
-    private long integer(int bits, boolean isSigned) throws MalformedPushException {
+    private long readInteger(int bits, boolean isSigned) throws MalformedPushException {
         try {
-            BigDecimal number = new BigDecimal(number());
+            BigDecimal number = new BigDecimal(readNumberText());
             if (Math.abs((long) number.scale()) <= NUMBER_LENGTH_MAX) {
-                BigInteger whole = number.toBigIntegerExact();
-                if (isSigned ? whole.bitLength() < bits : whole.signum() >= 0 && whole.bitLength() <= bits) {
-                    return whole.longValue();
+                BigInteger integer = number.toBigIntegerExact();
+                if (isSigned ? integer.bitLength() < bits : integer.signum() >= 0 && integer.bitLength() <= bits) {
+                    return integer.longValue();
                 }
             }
         } catch (NumberFormatException | ArithmeticException e) {
-            throw expected("a whole number");
+            throw unexpectedValueError("a whole number");
         }
-        throw expected("a whole number of " + bits + " bits" + (isSigned ? "" : " without a sign"));
+        throw unexpectedValueError("a whole number of " + bits + " bits" + (isSigned ? "" : " without a sign"));
     }
 
     /** Returns the text of a numeric value, which may be written as a JSON number or string. */
-    private String number() throws MalformedPushException {
-        boolean isText = json.currentToken().isNumeric() || json.currentToken() == JsonToken.VALUE_STRING;
-        if (!isText || json.getStringLength() > NUMBER_LENGTH_MAX) {
-            throw expected("a number");
+    private String readNumberText() throws MalformedPushException {
+        boolean isNumberOrString = json.currentToken().isNumeric() || json.currentToken() == JsonToken.VALUE_STRING;
+        if (!isNumberOrString || json.getStringLength() > NUMBER_LENGTH_MAX) {
+            throw unexpectedValueError("a number");
         }
         return json.getString();
     }
 
-    private MalformedPushException expected(String what) {
-        String place = json.streamReadContext().pathAsPointer().toString();
-        return new MalformedPushException((place.isEmpty() ? "the body" : shown(place)) + ": expected " + what);
+    private MalformedPushException unexpectedValueError(String expected) {
+        String path = json.streamReadContext().pathAsPointer().toString();
+        return new MalformedPushException((path.isEmpty() ? "the body" : truncateForError(path)) + ": expected " + expected);
     }
 
-    private static String shown(String text) {
-        return wellFormed(Utf16.cut(text, 300));
+    private static String truncateForError(String text) {
+        return replaceLoneSurrogates(Utf16.truncate(text, 300));
     }
 
     /** Encodes a response as JSON. Supports only message, string and integer fields. */
-    static byte[] write(Message response) {
+    static byte[] encodeResponse(Message response) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
-            write(response, out);
+            writeValue(response, out);
         }
         return bytes.toByteArray();
     }
 
-    private static void write(Object value, JsonGenerator out) {
+    private static void writeValue(Object value, JsonGenerator out) {
         if (value instanceof Message message) {
             out.writeStartObject();
-            message.getAllFields().forEach((field, each) -> write(each, out.writeName(field.getJsonName())));
+            message.getAllFields().forEach((field, each) -> writeValue(each, out.writeName(field.getJsonName())));
             out.writeEndObject();
         } else if (value instanceof Integer number) {
             out.writeNumber(number);

@@ -38,7 +38,7 @@ final class ResourceReader {
     private static final int VALUE_BYTES_MAX = 64 << 10;
 
     /** The job name for a resource without {@code service.name}. The SDKs use the same default. */
-    private static final String NO_SERVICE = "unknown_service";
+    private static final String UNKNOWN_SERVICE = "unknown_service";
 
     /**
      * Flink's instrumentation scope. Flink sends a histogram's cumulative count with the start time of the last
@@ -47,88 +47,88 @@ final class ResourceReader {
     private static final String FLINK_SCOPE = "flink.common.metrics";
 
     private final String job;
-    private final ProcessReader process;
+    private final ExportingProcessBuilder process;
     private final List<Warning> warnings = new ArrayList<>();
     private final List<ExportedFamily> families = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
     private long fingerprint;
 
     /** The fields common to all OTLP data point types. */
-    private record Point(List<KeyValue> attributes, long startNanos, long timeNanos, int flags, Value value) {
+    private record Point(List<KeyValue> attributes, long startNanos, long timeNanos, int flags, ValueConverter value) {
         boolean hasValue() {
             return (flags & DataPointFlags.DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK_VALUE) == 0;
         }
     }
 
-    private interface Value {
-        dev.quorumgate.proto.client.Metric read() throws InvalidPointException;
+    private interface ValueConverter {
+        dev.quorumgate.proto.client.Metric convert() throws InvalidPointException;
     }
 
     private ResourceReader(List<KeyValue> attributes) {
-        this.process = new ProcessReader(attributes);
-        String namespace = process.value("service.namespace");
-        String service = process.value("service.name");
-        this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? NO_SERVICE : service);
-        this.fingerprint = process.resource();
+        this.process = new ExportingProcessBuilder(attributes);
+        String namespace = process.attributeValue("service.namespace");
+        String service = process.attributeValue("service.name");
+        this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? UNKNOWN_SERVICE : service);
+        this.fingerprint = process.resourceHash();
     }
 
-    static ExportedResource read(ResourceMetrics sent) {
-        List<KeyValue> attributes = sent.getResource().getAttributesList();
+    static ExportedResource readMetric(ResourceMetrics resourceMetrics) {
+        List<KeyValue> attributes = resourceMetrics.getResource().getAttributesList();
         ResourceReader reader = new ResourceReader(attributes);
-        for (ScopeMetrics scope : sent.getScopeMetricsList()) {
-            long ofScope = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
+        for (ScopeMetrics scope : resourceMetrics.getScopeMetricsList()) {
+            long scopeHash = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
             boolean isFlink = scope.getScope().getName().endsWith(FLINK_SCOPE);
-            scope.getMetricsList().forEach(metric -> reader.read(metric, ofScope, isFlink && metric.hasSummary()));
+            scope.getMetricsList().forEach(metric -> reader.readMetric(metric, scopeHash, isFlink && metric.hasSummary()));
         }
         return new ExportedResource(
-                Utf16.cut(reader.job, NAME_LENGTH_MAX),
+                Utf16.truncate(reader.job, NAME_LENGTH_MAX),
                 attributes,
-                reader.process.finish(reader.job, reader.fingerprint, reader.warnings),
+                reader.process.build(reader.job, reader.fingerprint, reader.warnings),
                 reader.families,
                 reader.refused,
                 reader.fingerprint,
-                reader.process.isDistinct());
+                reader.process.hasUniqueContent());
     }
 
     /**
      * Converts a metric and adds its valid data points to the result. The description is part of the stream identity,
      * because two instruments may differ in nothing else.
      */
-    private void read(Metric metric, long ofScope, boolean isLevel) {
+    private void readMetric(Metric metric, long scopeHash, boolean isLastValue) {
 
         FamilyMetadata metadata = metadataOf(metric);
-        Optional<Temporality> temporality = isLevel ? Optional.of(Temporality.CURRENT) : temporalityOf(metric);
+        Optional<Temporality> temporality = isLastValue ? Optional.of(Temporality.CURRENT) : temporalityOf(metric);
         // A point without a value ends a last-value series, but does not affect a total.
         Stream<Point> points = pointsOf(metric)
                 .filter(point -> point.hasValue() || temporality.equals(Optional.of(Temporality.CURRENT)));
-        Optional<String> error = errorIn(metadata.name(), temporality);
+        Optional<String> error = findMetricError(metadata.name(), temporality);
         if (error.isPresent()) {
-            refuse(metric, points.count(), error.get());
+            rejectPoints(metric, points.count(), error.get());
             return;
         }
-        long ofMetric = Stream.of(
+        long metricHash = Stream.of(
                         metric.getName(),
                         metric.getUnit(),
                         metric.getDescription(),
                         metric.getDataCase().name())
                 .mapToLong(Hash64::of)
-                .reduce(ofScope, Hash64::mix);
-        List<ExportedFamily.Point> valid = new ArrayList<>();
+                .reduce(scopeHash, Hash64::mix);
+        List<ExportedFamily.Point> validPoints = new ArrayList<>();
         points.forEachOrdered(point -> {
             try {
-                ExportedFamily.Point read = read(point, ofMetric, valueOf(point, metadata, temporality.orElseThrow()));
-                process.add(read.place(), temporality.orElseThrow(), !metric.hasGauge() && !isLevel);
-                valid.add(read);
+                ExportedFamily.Point converted = convertPoint(point, metricHash, encodeValue(point, metadata, temporality.orElseThrow()));
+                process.recordPoint(converted.key(), temporality.orElseThrow(), !metric.hasGauge() && !isLastValue);
+                validPoints.add(converted);
             } catch (InvalidPointException e) {
-                refuse(metric, 1, String.valueOf(e.getMessage()));
+                rejectPoints(metric, 1, String.valueOf(e.getMessage()));
             }
         });
-        if (!valid.isEmpty()) {
-            families.add(new ExportedFamily(metadata, temporality.orElseThrow(), valid));
+        if (!validPoints.isEmpty()) {
+            families.add(new ExportedFamily(metadata, temporality.orElseThrow(), validPoints));
         }
     }
 
-    private Optional<String> errorIn(String name, Optional<Temporality> temporality) {
+    private Optional<String> findMetricError(String name, Optional<Temporality> temporality) {
         if (job.length() > NAME_LENGTH_MAX) {
             return Optional.of("belongs to a service whose name has more than " + NAME_LENGTH_MAX + " characters");
         }
@@ -141,41 +141,41 @@ final class ResourceReader {
                 : Optional.empty();
     }
 
-    private void refuse(Metric metric, long points, String reason) {
-        refused = refused.plus(points, "the metric \"" + Utf16.cut(metric.getName(), 100) + "\" " + reason);
+    private void rejectPoints(Metric metric, long pointCount, String reason) {
+        refused = refused.plus(pointCount, "the metric \"" + Utf16.truncate(metric.getName(), 100) + "\" " + reason);
     }
 
-    private byte[] valueOf(Point point, FamilyMetadata metadata, Temporality temporality) throws InvalidPointException {
+    private byte[] encodeValue(Point point, FamilyMetadata metadata, Temporality temporality) throws InvalidPointException {
         if (!point.hasValue()) {
-            return ExportedFamily.noValue();
+            return ExportedFamily.staleMarker();
         }
-        var value = point.value.read();
+        var value = point.value.convert();
         if (temporality == Temporality.DELTA
                 && !Double.isFinite(value.getGauge().getValue())) {
             throw new InvalidPointException("has a change that is not finite");
         }
-        if (warnings.isEmpty() && PointValues.lacksSum(value)) {
+        if (warnings.isEmpty() && DataPointConverter.lacksSum(value)) {
             warnings.add(new Warning(Warning.Kind.NO_SUM, metadata.name()));
         }
         return value.toByteArray();
     }
 
-    private ExportedFamily.Point read(Point point, long ofMetric, byte[] value) throws InvalidPointException {
+    private ExportedFamily.Point convertPoint(Point point, long metricHash, byte[] value) throws InvalidPointException {
         if (point.timeNanos <= 0) {
             throw new InvalidPointException("has a point without a valid timeUnixNano");
         }
-        List<Label> labels = Attributes.labels(point.attributes, OtlpNames::label);
+        List<Label> labels = OtlpAttributes.toLabels(point.attributes, OtlpNames::toLabelName);
         if (value.length > VALUE_BYTES_MAX) {
             throw new InvalidPointException(
                     "has a point of more than " + VALUE_BYTES_MAX + " bytes; use fewer buckets");
         }
-        long series = Hash64.mix(ofMetric, Attributes.hash(point.attributes));
-        long id = Hash64.mix(series, point.startNanos);
-        fingerprint = Hash64.mix(Hash64.mix(Hash64.mix(fingerprint, id), point.timeNanos), Hash64.of(value));
+        long seriesHash = Hash64.mix(metricHash, OtlpAttributes.hash(point.attributes));
+        long streamHash = Hash64.mix(seriesHash, point.startNanos);
+        fingerprint = Hash64.mix(Hash64.mix(Hash64.mix(fingerprint, streamHash), point.timeNanos), Hash64.of(value));
 
         return new ExportedFamily.Point(
                 new PushedMetric(labels, value, Optional.empty(), true),
-                new DataPointKey(series, Math.max(0, point.startNanos), point.timeNanos));
+                new DataPointKey(seriesHash, Math.max(0, point.startNanos), point.timeNanos));
     }
 
     private static FamilyMetadata metadataOf(Metric metric) {
@@ -187,12 +187,12 @@ final class ResourceReader {
         };
         boolean isRatio = metric.hasGauge() && metric.getUnit().equals("1");
         return new FamilyMetadata(
-                OtlpNames.metric(
+                OtlpNames.toMetricName(
                         metric.getName(),
                         metric.getUnit(),
                         type == MetricType.COUNTER ? "total" : isRatio ? "ratio" : ""),
                 type,
-                Optional.of(Utf16.cut(metric.getDescription(), HELP_LENGTH_MAX)).filter(help -> !help.isEmpty()),
+                Optional.of(Utf16.truncate(metric.getDescription(), HELP_LENGTH_MAX)).filter(help -> !help.isEmpty()),
                 Optional.empty());
     }
 
@@ -203,16 +203,16 @@ final class ResourceReader {
     private static Optional<Temporality> temporalityOf(Metric metric) {
         return switch (metric.getDataCase()) {
             case SUM ->
-                of(metric.getSum().getAggregationTemporality())
-                        .map(sent -> sent == Temporality.CUMULATIVE
+                toTemporality(metric.getSum().getAggregationTemporality())
+                        .map(declared -> declared == Temporality.CUMULATIVE
                                         && !metric.getSum().getIsMonotonic()
                                 ? Temporality.CURRENT
-                                : sent);
-            case HISTOGRAM -> of(metric.getHistogram().getAggregationTemporality());
-            case EXPONENTIAL_HISTOGRAM -> of(metric.getExponentialHistogram().getAggregationTemporality());
+                                : declared);
+            case HISTOGRAM -> toTemporality(metric.getHistogram().getAggregationTemporality());
+            case EXPONENTIAL_HISTOGRAM -> toTemporality(metric.getExponentialHistogram().getAggregationTemporality());
             case SUMMARY ->
                 Optional.of(
-                        pointsOf(metric).allMatch(ResourceReader::isOneStep)
+                        pointsOf(metric).allMatch(ResourceReader::coversAlignedInterval)
                                 ? Temporality.DELTA
                                 : Temporality.CUMULATIVE);
             case GAUGE, DATA_NOT_SET -> Optional.of(Temporality.CURRENT);
@@ -223,13 +223,13 @@ final class ResourceReader {
      * Returns whether a data point covers exactly one aligned interval. Summaries have no temporality field, but
      * Micrometer aligns the timestamps of its deltas to its export step.
      */
-    private static boolean isOneStep(Point point) {
+    private static boolean coversAlignedInterval(Point point) {
         long step = point.timeNanos - point.startNanos;
-        return point.startNanos > 0 && step > 0 && step % ProcessReader.SECOND == 0 && point.startNanos % step == 0;
+        return point.startNanos > 0 && step > 0 && step % ExportingProcessBuilder.SECOND == 0 && point.startNanos % step == 0;
     }
 
-    private static Optional<Temporality> of(AggregationTemporality sent) {
-        return switch (sent) {
+    private static Optional<Temporality> toTemporality(AggregationTemporality declared) {
+        return switch (declared) {
             case AGGREGATION_TEMPORALITY_DELTA -> Optional.of(Temporality.DELTA);
             case AGGREGATION_TEMPORALITY_CUMULATIVE -> Optional.of(Temporality.CUMULATIVE);
             default -> Optional.empty();
@@ -238,9 +238,9 @@ final class ResourceReader {
 
     private static Stream<Point> pointsOf(Metric metric) {
         return switch (metric.getDataCase()) {
-            case GAUGE -> numbers(metric.getGauge().getDataPointsList(), false);
+            case GAUGE -> wrapNumberPoints(metric.getGauge().getDataPointsList(), false);
             case SUM ->
-                numbers(metric.getSum().getDataPointsList(), metric.getSum().getIsMonotonic());
+                wrapNumberPoints(metric.getSum().getDataPointsList(), metric.getSum().getIsMonotonic());
             case HISTOGRAM ->
                 metric.getHistogram().getDataPointsList().stream()
                         .map(p -> new Point(
@@ -248,7 +248,7 @@ final class ResourceReader {
                                 p.getStartTimeUnixNano(),
                                 p.getTimeUnixNano(),
                                 p.getFlags(),
-                                () -> PointValues.histogram(p)));
+                                () -> DataPointConverter.toHistogram(p)));
             case EXPONENTIAL_HISTOGRAM ->
                 metric.getExponentialHistogram().getDataPointsList().stream()
                         .map(p -> new Point(
@@ -256,7 +256,7 @@ final class ResourceReader {
                                 p.getStartTimeUnixNano(),
                                 p.getTimeUnixNano(),
                                 p.getFlags(),
-                                () -> PointValues.nativeHistogram(p)));
+                                () -> DataPointConverter.toNativeHistogram(p)));
             case SUMMARY ->
                 metric.getSummary().getDataPointsList().stream()
                         .map(p -> new Point(
@@ -264,18 +264,18 @@ final class ResourceReader {
                                 p.getStartTimeUnixNano(),
                                 p.getTimeUnixNano(),
                                 p.getFlags(),
-                                () -> PointValues.summary(p)));
+                                () -> DataPointConverter.toSummary(p)));
             case DATA_NOT_SET -> Stream.empty();
         };
     }
 
-    private static Stream<Point> numbers(List<NumberDataPoint> points, boolean isCounter) {
+    private static Stream<Point> wrapNumberPoints(List<NumberDataPoint> points, boolean isCounter) {
         return points.stream()
                 .map(p -> new Point(
                         p.getAttributesList(),
                         p.getStartTimeUnixNano(),
                         p.getTimeUnixNano(),
                         p.getFlags(),
-                        () -> isCounter ? PointValues.counter(p) : PointValues.gauge(p)));
+                        () -> isCounter ? DataPointConverter.toCounter(p) : DataPointConverter.toGauge(p)));
     }
 }

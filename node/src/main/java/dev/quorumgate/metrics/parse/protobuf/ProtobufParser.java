@@ -37,9 +37,9 @@ public final class ProtobufParser {
     private final ParserMemory memory;
 
     /** The current family's name for error messages, or empty until the name has been parsed. */
-    private String family = "";
+    private String familyName = "";
 
-    private int metric;
+    private int metricNumber;
 
     private ProtobufParser(byte[] body, int length, ParserMemory memory) {
         this.memory = memory;
@@ -60,43 +60,43 @@ public final class ProtobufParser {
 
     private List<PushedFamily> parse() throws MalformedPushException {
         Map<String, PushedFamily> families = new LinkedHashMap<>();
-        for (int message = 1; reader.hasMore(); message++) {
-            memory.countItem();
-            int outerEnd = enterMessage(message);
-            family = "";
-            metric = 0;
+        for (int messageNumber = 1; reader.hasRemaining(); messageNumber++) {
+            memory.chargeLineOrMessage();
+            int outerEnd = enterMessage(messageNumber);
+            familyName = "";
+            metricNumber = 0;
             try {
-                PushedFamily read = parseFamily();
-                families.put(read.name(), read);
+                PushedFamily parsedFamily = parseFamily();
+                families.put(parsedFamily.name(), parsedFamily);
             } catch (WireFormatException e) {
-                throw new MalformedPushException("proto: cannot parse invalid wire-format data", place(message));
+                throw new MalformedPushException("proto: cannot parse invalid wire-format data", describePosition(messageNumber));
             } catch (MalformedPushException e) {
-                throw e.with(place(message));
+                throw e.withDetail(describePosition(messageNumber));
             }
-            reader.leave(outerEnd);
+            reader.leaveDelimited(outerEnd);
         }
         return List.copyOf(families.values());
     }
 
-    private int enterMessage(int message) throws MalformedPushException {
+    private int enterMessage(int messageNumber) throws MalformedPushException {
         int start = reader.position();
         try {
-            return reader.enter();
+            return reader.enterDelimited();
         } catch (WireFormatException e) {
             throw new MalformedPushException(
                     "unexpected EOF",
-                    "message " + message + " at byte " + start + " ends after the body; "
+                    "message " + messageNumber + " at byte " + start + " ends after the body; "
                             + "each MetricFamily must be preceded by its length, as a varint");
         }
     }
 
     /**
-     * Describes the parser's position for an error message, such as {@code message 2 ("m"), metric 5, before byte 123
+     * Describes the parser's position for an error message, such as {@code messageNumber 2 ("m"), metric 5, before byte 123
      * of the decoded body}.
      */
-    private String place(int message) {
-        return "message " + message + (family.isEmpty() ? "" : " (" + GoQuote.quote(family) + ")")
-                + (metric == 0 ? "" : ", metric " + metric) + ", before byte " + reader.position()
+    private String describePosition(int messageNumber) {
+        return "message " + messageNumber + (familyName.isEmpty() ? "" : " (" + GoQuote.quote(familyName) + ")")
+                + (metricNumber == 0 ? "" : ", metric " + metricNumber) + ", before byte " + reader.position()
                 + " of the decoded body";
     }
 
@@ -105,17 +105,17 @@ public final class ProtobufParser {
         FamilyMetadata metadata = parseMetadata();
         // Metrics are parsed in a second pass: their required fields depend on the type, and fields may be in any
         // order.
-        reader.returnTo(start);
-        family = metadata.name();
-        MetricMessage message = new MetricMessage(body, reader, metadata, memory);
+        reader.rewindTo(start);
+        familyName = metadata.name();
+        MetricMessageReader metricReader = new MetricMessageReader(body, reader, metadata, memory);
         List<PushedMetric> metrics = new ArrayList<>(1);
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             if (tag == METRIC) {
-                metric++;
-                memory.countItem();
-                metrics.add(message.read());
+                metricNumber++;
+                memory.chargeLineOrMessage();
+                metrics.add(metricReader.read());
             } else {
-                reader.skip(tag);
+                reader.skipField(tag);
             }
         }
         return new PushedFamily(metadata, Collections.unmodifiableList(metrics));
@@ -129,36 +129,36 @@ public final class ProtobufParser {
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             switch (tag) {
                 case NAME -> name = readName();
-                case HELP -> help = Optional.of(readText("help text", name));
-                case UNIT -> unit = Optional.of(readText("unit", name));
+                case HELP -> help = Optional.of(readString("help text", name));
+                case UNIT -> unit = Optional.of(readString("unit", name));
                 case TYPE -> type = (int) reader.readVarint();
-                default -> reader.skip(tag);
+                default -> reader.skipField(tag);
             }
         }
         if (name.isEmpty()) {
             throw new MalformedPushException("invalid metric name " + GoQuote.quote(name));
         }
-        return new FamilyMetadata(name, typeOf(type, name), help, unit);
+        return new FamilyMetadata(name, toMetricType(type, name), help, unit);
     }
 
     private String readName() throws WireFormatException, MalformedPushException {
-        String name = reader.readText();
+        String name = reader.readString();
         if (name == null) {
-            throw new MalformedPushException("invalid metric name " + reader.quotedText());
+            throw new MalformedPushException("invalid metric name " + reader.quoteLastString());
         }
         return name;
     }
 
-    private String readText(String what, String metric) throws WireFormatException, MalformedPushException {
-        String text = reader.readText();
+    private String readString(String fieldName, String metricName) throws WireFormatException, MalformedPushException {
+        String text = reader.readString();
         if (text == null) {
             throw new MalformedPushException(
-                    what + " of metric " + GoQuote.quote(metric) + " is not UTF-8: " + reader.quotedText());
+                    fieldName + " of metric " + GoQuote.quote(metricName) + " is not UTF-8: " + reader.quoteLastString());
         }
         return text;
     }
 
-    private static MetricType typeOf(int number, String name) throws MalformedPushException {
+    private static MetricType toMetricType(int number, String name) throws MalformedPushException {
         Optional<MetricType> type = MetricType.ofNumber(number);
         if (type.isEmpty()) {
             throw new MalformedPushException("unknown metric type " + number + " of metric " + GoQuote.quote(name));

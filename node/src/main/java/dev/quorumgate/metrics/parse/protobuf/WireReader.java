@@ -31,8 +31,8 @@ public final class WireReader {
     private final StringPool pool = new StringPool();
     private int position;
     private int end;
-    private int textStart;
-    private int textEnd;
+    private int stringStart;
+    private int stringEnd;
 
     /** Creates a reader for the first {@code length} bytes of the array. */
     WireReader(byte[] bytes, int length) {
@@ -45,27 +45,27 @@ public final class WireReader {
     }
 
     /** Rewinds to an earlier position within the current message. */
-    void returnTo(int earlier) {
-        position = earlier;
+    void rewindTo(int offset) {
+        position = offset;
     }
 
     /** Returns whether the current message or packed field has unread bytes. */
-    boolean hasMore() {
+    boolean hasRemaining() {
         return position < end;
     }
 
     /**
      * Reads a length prefix and limits reading to that many bytes. Returns the previous limit, which the caller passes
-     * to {@link #leave}.
+     * to {@link #leaveDelimited}.
      */
-    int enter() throws WireFormatException {
+    int enterDelimited() throws WireFormatException {
         int outerEnd = end;
-        end = readEnd();
+        end = readDelimitedEnd();
         return outerEnd;
     }
 
     /** Restores the enclosing message's limit. The nested content must have been read completely. */
-    void leave(int outerEnd) {
+    void leaveDelimited(int outerEnd) {
         end = outerEnd;
     }
 
@@ -82,45 +82,45 @@ public final class WireReader {
     }
 
     /** Skips the value of the field whose tag was just read. */
-    void skip(int tag) throws WireFormatException {
+    void skipField(int tag) throws WireFormatException {
         switch (tag & 7) {
             case VARINT -> readVarint();
-            case FIXED_64 -> readFixed(Long.BYTES);
-            case LENGTH_DELIMITED -> position = readEnd();
-            case FIXED_32 -> readFixed(Integer.BYTES);
+            case FIXED_64 -> consumeBytes(Long.BYTES);
+            case LENGTH_DELIMITED -> position = readDelimitedEnd();
+            case FIXED_32 -> consumeBytes(Integer.BYTES);
             default -> throw new WireFormatException();
         }
     }
 
     /** Skips a nested message field by field, to verify that it is well-formed. */
     void skipMessage() throws WireFormatException {
-        int outerEnd = enter();
+        int outerEnd = enterDelimited();
         for (int tag = nextTag(); tag != 0; tag = nextTag()) {
-            skip(tag);
+            skipField(tag);
         }
-        leave(outerEnd);
+        leaveDelimited(outerEnd);
     }
 
     /** Reads a string, or returns null if it is not valid UTF-8. */
     @Nullable
-    String readText() throws WireFormatException {
-        textEnd = readEnd();
-        textStart = position;
+    String readString() throws WireFormatException {
+        stringEnd = readDelimitedEnd();
+        stringStart = position;
         int bits = 0;
-        for (int i = textStart; i < textEnd; i++) {
+        for (int i = stringStart; i < stringEnd; i++) {
             bits |= bytes[i];
         }
-        position = textEnd;
-        return bits >= 0 ? pool.get(bytes, textStart, textEnd) : Utf8.decode(bytes, textStart, textEnd);
+        position = stringEnd;
+        return bits >= 0 ? pool.get(bytes, stringStart, stringEnd) : Utf8.decode(bytes, stringStart, stringEnd);
     }
 
     /** Returns the most recently read string, quoted for error messages. */
-    String quotedText() {
-        return GoQuote.quote(bytes, textStart, textEnd);
+    String quoteLastString() {
+        return GoQuote.quote(bytes, stringStart, stringEnd);
     }
 
     double readDouble() throws WireFormatException {
-        return (double) DOUBLES.get(bytes, readFixed(Double.BYTES));
+        return (double) DOUBLES.get(bytes, consumeBytes(Double.BYTES));
     }
 
     /** Reads a varint of at most 64 bits. */
@@ -141,7 +141,7 @@ public final class WireReader {
     }
 
     /** Reads a ZigZag-encoded 64-bit integer. */
-    long readSigned() throws WireFormatException {
+    long readSigned64() throws WireFormatException {
         long value = readVarint();
         return (value >>> 1) ^ -(value & 1);
     }
@@ -152,7 +152,7 @@ public final class WireReader {
         return (value >>> 1) ^ -(value & 1);
     }
 
-    private int readFixed(int size) throws WireFormatException {
+    private int consumeBytes(int size) throws WireFormatException {
         int start = position;
         if (size > end - start) {
             throw new WireFormatException();
@@ -162,7 +162,7 @@ public final class WireReader {
     }
 
     /** Reads a length prefix, and returns the offset at which the delimited content ends. */
-    private int readEnd() throws WireFormatException {
+    private int readDelimitedEnd() throws WireFormatException {
         long length = readVarint();
         if (length < 0 || length > end - position) {
             throw new WireFormatException();

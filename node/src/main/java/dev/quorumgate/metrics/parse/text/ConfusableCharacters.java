@@ -10,20 +10,20 @@ import java.util.Optional;
  * document.
  */
 final class ConfusableCharacters {
-    private static final int BYTES_MAX = 3;
-    private static final String BLANK = "a space";
+    private static final int CHAR_BYTES_MAX = 3;
+    private static final String SPACE = "a space";
     private static final String QUOTE = "a plain double quote";
     private static final String MINUS = "a plain minus sign";
 
     /** Maps each confusable character to a description of its replacement. */
-    private static final Map<Character, String> MEANT = Map.ofEntries(
-            Map.entry('\u00A0', BLANK),
-            Map.entry('\u2002', BLANK),
-            Map.entry('\u2003', BLANK),
-            Map.entry('\u2007', BLANK),
-            Map.entry('\u2009', BLANK),
-            Map.entry('\u202F', BLANK),
-            Map.entry('\u3000', BLANK),
+    private static final Map<Character, String> REPLACEMENTS = Map.ofEntries(
+            Map.entry('\u00A0', SPACE),
+            Map.entry('\u2002', SPACE),
+            Map.entry('\u2003', SPACE),
+            Map.entry('\u2007', SPACE),
+            Map.entry('\u2009', SPACE),
+            Map.entry('\u202F', SPACE),
+            Map.entry('\u3000', SPACE),
             Map.entry('\u200B', "nothing"),
             Map.entry('\uFEFF', "nothing"),
             Map.entry('\u00AD', "nothing"),
@@ -38,25 +38,25 @@ final class ConfusableCharacters {
     private ConfusableCharacters() {}
 
     /** Returns a hint if a confusable character starts at the given byte offset. */
-    static Optional<String> at(byte[] text, int place, int end) {
-        int length = Math.min(BYTES_MAX, end - place);
-        if (length < 2 || text[place] >= 0) {
+    static Optional<String> findHintAt(byte[] text, int offset, int end) {
+        int length = Math.min(CHAR_BYTES_MAX, end - offset);
+        if (length < 2 || text[offset] >= 0) {
             return Optional.empty();
         }
-        return in(new String(text, place, length, StandardCharsets.UTF_8).substring(0, 1));
+        return findHint(new String(text, offset, length, StandardCharsets.UTF_8).substring(0, 1));
     }
 
     /** Returns a hint for the first confusable character in a string, if any. */
-    static Optional<String> in(String text) {
+    static Optional<String> findHint(String text) {
         return text.chars()
                 .mapToObj(c -> (char) c)
-                .filter(MEANT::containsKey)
+                .filter(REPLACEMENTS::containsKey)
                 .findFirst()
-                .map(ConfusableCharacters::advice);
+                .map(ConfusableCharacters::formatHint);
     }
 
-    private static String advice(char found) {
+    private static String formatHint(char character) {
         return "this is the character U+%04X (%s), probably copied from a web page or a document; write %s instead"
-                .formatted((int) found, Character.getName(found).toLowerCase(Locale.ROOT), MEANT.get(found));
+                .formatted((int) character, Character.getName(character).toLowerCase(Locale.ROOT), REPLACEMENTS.get(character));
     }
 }

@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CounterSamples implements FamilySamples {
     private final String name;
-    private final TextScanner where;
-    private final MetricsByLabels<OpenCounter> counters = new MetricsByLabels<>(OpenCounter::new);
+    private final TextScanner scanner;
+    private final MetricsByLabels<CounterBuilder> counters = new MetricsByLabels<>(CounterBuilder::new);
 
-    public CounterSamples(String name, TextScanner where) {
+    public CounterSamples(String name, TextScanner scanner) {
         this.name = name;
-        this.where = where;
+        this.scanner = scanner;
     }
 
     @Override
-    public String separator() {
+    public String boundLabelName() {
         return "";
     }
 
     @Override
     public void add(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException {
-        OpenCounter counter = counters.of(labels);
+        CounterBuilder counter = counters.getOrCreate(labels);
         if (part == SamplePart.CREATED) {
-            counter.created = UnixSeconds.ofSeconds(value);
+            counter.created = UnixSeconds.toTimestamp(value);
         } else if (counter.hasTotal) {
-            throw where.error("second sample for counter " + GoQuote.quote(name) + " " + Label.format(labels));
+            throw scanner.newError("second sample for counter " + GoQuote.quote(name) + " " + Label.format(labels));
         } else {
             counter.total = value;
             counter.hasTotal = true;
@@ -48,29 +48,29 @@ public final class CounterSamples implements FamilySamples {
 
     @Override
     public void setTimestamp(String timestamp) {
-        counters.last().timestamp = Optional.of(timestamp);
+        counters.lastAccessed().timestamp = Optional.of(timestamp);
     }
 
     @Override
-    public void attach(Exemplar exemplar) {
-        counters.last().exemplar = exemplar;
+    public void attachExemplar(Exemplar exemplar) {
+        counters.lastAccessed().exemplar = exemplar;
     }
 
     @Override
-    public List<PushedMetric> metrics() throws MalformedPushException {
-        List<PushedMetric> closed = new ArrayList<>(counters.all().size());
-        for (OpenCounter counter : counters.all()) {
+    public List<PushedMetric> buildMetrics() throws MalformedPushException {
+        List<PushedMetric> result = new ArrayList<>(counters.values().size());
+        for (CounterBuilder counter : counters.values()) {
             if (!counter.hasTotal) {
-                throw where.error("counter " + GoQuote.quote(name) + " " + Label.format(counter.labels)
+                throw scanner.newError("counter " + GoQuote.quote(name) + " " + Label.format(counter.labels)
                         + " has a \"_created\" sample and no \"_total\"");
             }
-            byte[] value = counter.toMessage().toByteArray();
-            closed.add(new PushedMetric(counter.labels, value, counter.timestamp, true));
+            byte[] value = counter.toProto().toByteArray();
+            result.add(new PushedMetric(counter.labels, value, counter.timestamp, true));
         }
-        return Collections.unmodifiableList(closed);
+        return Collections.unmodifiableList(result);
     }
 
-    private static final class OpenCounter {
+    private static final class CounterBuilder {
         private final List<Label> labels;
         private double total;
         private boolean hasTotal;
@@ -78,11 +78,11 @@ public final class CounterSamples implements FamilySamples {
         private @Nullable Timestamp created;
         private @Nullable Exemplar exemplar;
 
-        OpenCounter(List<Label> labels) {
+        CounterBuilder(List<Label> labels) {
             this.labels = labels;
         }
 
-        Metric toMessage() {
+        Metric toProto() {
             Counter.Builder counter = Counter.newBuilder().setValue(total);
             if (exemplar != null) {
                 counter.setExemplar(exemplar);

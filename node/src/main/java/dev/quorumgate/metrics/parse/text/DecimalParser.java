@@ -18,7 +18,7 @@ final class DecimalParser {
     };
 
     /** The value at which exponents saturate. No mantissa is long enough to offset an exponent this large. */
-    private static final int EXPONENT_END = 1_000_000_000;
+    private static final int EXPONENT_MAX = 1_000_000_000;
 
     private final byte[] token;
     private final int from;
@@ -42,71 +42,71 @@ final class DecimalParser {
     }
 
     private double parse() throws NotAFloatException {
-        boolean signed = is('+') || is('-');
-        boolean negative = is('-');
+        boolean signed = isAt('+') || isAt('-');
+        boolean negative = isAt('-');
         if (signed) {
             position++;
         }
-        double magnitude = isDigit() || is('.') ? parseDecimal() : parseWord();
+        double magnitude = isAtDigit() || isAt('.') ? parseDecimal() : parseInfOrNan();
         return negative && !Double.isNaN(magnitude) ? -magnitude : magnitude;
     }
 
     private double parseDecimal() throws NotAFloatException {
-        long digits = 0;
-        int significant = 0;
-        int total = 0;
-        int fraction = 0;
-        boolean point = false;
-        for (; isDigit() || (!point && is('.')); position++) {
-            if (is('.')) {
-                point = true;
+        long mantissa = 0;
+        int significantDigits = 0;
+        int digitCount = 0;
+        int fractionDigits = 0;
+        boolean sawPoint = false;
+        for (; isAtDigit() || (!sawPoint && isAt('.')); position++) {
+            if (isAt('.')) {
+                sawPoint = true;
                 continue;
             }
-            total++;
-            fraction += point ? 1 : 0;
-            if (significant <= EXACT_DIGITS_MAX) {
-                digits = digits * 10 + (token[position] - '0');
+            digitCount++;
+            fractionDigits += sawPoint ? 1 : 0;
+            if (significantDigits <= EXACT_DIGITS_MAX) {
+                mantissa = mantissa * 10 + (token[position] - '0');
             }
-            significant += digits == 0 ? 0 : 1;
+            significantDigits += mantissa == 0 ? 0 : 1;
         }
-        if (total == 0) {
+        if (digitCount == 0) {
             throw new NotAFloatException();
         }
         int exponent = parseExponent();
         if (position != to) {
             throw new NotAFloatException();
         }
-        if (digits == 0) {
+        if (mantissa == 0) {
             return 0;
         }
-        int power = exponent - fraction;
-        if (significant > EXACT_DIGITS_MAX || Math.abs(power) >= EXACT_POWERS.length) {
-            return parseAnyDecimal();
+        int power = exponent - fractionDigits;
+        if (significantDigits > EXACT_DIGITS_MAX || Math.abs(power) >= EXACT_POWERS.length) {
+            return parseWithJdk();
         }
-        return power < 0 ? digits / EXACT_POWERS[-power] : digits * EXACT_POWERS[power];
+        return power < 0 ? mantissa / EXACT_POWERS[-power] : mantissa * EXACT_POWERS[power];
     }
 
     private int parseExponent() throws NotAFloatException {
-        if (!is('e') && !is('E')) {
+        if (!isAt('e') && !isAt('E')) {
             return 0;
         }
         position++;
-        boolean negative = is('-');
-        if (negative || is('+')) {
+        boolean negative = isAt('-');
+        if (negative || isAt('+')) {
             position++;
         }
-        if (!isDigit()) {
+        if (!isAtDigit()) {
             throw new NotAFloatException();
         }
         int exponent = 0;
-        for (; isDigit(); position++) {
-            exponent = exponent < EXPONENT_END / 10 ? exponent * 10 + (token[position] - '0') : EXPONENT_END;
+        for (; isAtDigit(); position++) {
+            exponent = exponent < EXPONENT_MAX / 10 ? exponent * 10 + (token[position] - '0') : EXPONENT_MAX;
         }
         return negative ? -exponent : exponent;
     }
 
     /** Parses the magnitude with the JDK. The syntax has already been validated, so the JDK's leniency is harmless. */
-    private double parseAnyDecimal() throws NotAFloatException {
+    private double parseWithJdk() throws NotAFloatException {
         double value = Double.parseDouble(new String(token, from, to - from, StandardCharsets.ISO_8859_1));
         if (Double.isInfinite(value)) {
             throw new NotAFloatException();
@@ -117,18 +117,18 @@ final class DecimalParser {
     /**
      * Parses {@code inf}, {@code infinity} or {@code nan}. NaN may follow a sign, because C and awk print 0/0 with one.
      */
-    private double parseWord() throws NotAFloatException {
-        if (rest("inf") || rest("infinity")) {
+    private double parseInfOrNan() throws NotAFloatException {
+        if (remainderEquals("inf") || remainderEquals("infinity")) {
             return Double.POSITIVE_INFINITY;
         }
-        if (rest("nan")) {
+        if (remainderEquals("nan")) {
             return Double.NaN;
         }
         throw new NotAFloatException();
     }
 
     /** Returns whether the remaining input equals a lowercase word, ignoring case. */
-    private boolean rest(String word) {
+    private boolean remainderEquals(String word) {
         if (to - position != word.length()) {
             return false;
         }
@@ -141,11 +141,11 @@ final class DecimalParser {
         return true;
     }
 
-    private boolean is(char expected) {
+    private boolean isAt(char expected) {
         return position < to && token[position] == expected;
     }
 
-    private boolean isDigit() {
+    private boolean isAtDigit() {
         return position < to && token[position] >= '0' && token[position] <= '9';
     }
 }

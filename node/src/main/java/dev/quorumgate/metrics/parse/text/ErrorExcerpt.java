@@ -8,8 +8,8 @@ import dev.quorumgate.metrics.format.GoQuote;
  */
 final class ErrorExcerpt {
     private static final int BEFORE_MAX = 70;
-    private static final int BEHIND_MAX = 40;
-    private static final char CUT = '…';
+    private static final int AFTER_MAX = 40;
+    private static final char ELLIPSIS = '…';
 
     private ErrorExcerpt() {}
 
@@ -19,44 +19,44 @@ final class ErrorExcerpt {
      * @param end the number of valid bytes in {@code text}
      * @param line the 1-based line number
      */
-    static String of(byte[] text, int end, int line, int place) {
-        int start = place;
+    static String format(byte[] text, int end, int line, int errorOffset) {
+        int start = errorOffset;
         while (start > 0 && text[start - 1] != '\n') {
             start--;
         }
         StringBuilder before = new StringBuilder();
         int column = 1;
-        for (int at = start; at < place; column++) {
-            at += appendAt(before, text, at, place);
+        for (int offset = start; offset < errorOffset; column++) {
+            offset += appendEscaped(before, text, offset, errorOffset);
         }
-        StringBuilder behind = new StringBuilder();
-        for (int at = place; at < end && text[at] != '\n' && behind.length() <= BEHIND_MAX; ) {
-            at += appendAt(behind, text, at, end);
+        StringBuilder after = new StringBuilder();
+        for (int offset = errorOffset; offset < end && text[offset] != '\n' && after.length() <= AFTER_MAX; ) {
+            offset += appendEscaped(after, text, offset, end);
         }
         String prefix = "line " + line + ", column " + column + ": ";
-        String shown = tail(before);
-        return prefix + shown + head(behind) + "\n" + " ".repeat(prefix.length() + width(shown)) + "^";
+        String visibleBefore = truncateStart(before);
+        return prefix + visibleBefore + truncateEnd(after) + "\n" + " ".repeat(prefix.length() + countCodePoints(visibleBefore)) + "^";
     }
 
     /**
      * Appends the next character or invalid UTF-8 byte, escaped if necessary, and returns the number of bytes consumed.
      */
-    private static int appendAt(StringBuilder out, byte[] text, int at, int end) {
+    private static int appendEscaped(StringBuilder out, byte[] text, int offset, int end) {
         if (out.length() > 4 * BEFORE_MAX) {
             out.delete(0, out.length() - BEFORE_MAX - 1); // a line may be megabytes long
         }
-        return GoQuote.appendAt(out, text, at, end);
+        return GoQuote.appendCharAt(out, text, offset, end);
     }
 
-    private static String tail(StringBuilder text) {
-        return text.length() <= BEFORE_MAX ? text.toString() : CUT + text.substring(text.length() - BEFORE_MAX);
+    private static String truncateStart(StringBuilder text) {
+        return text.length() <= BEFORE_MAX ? text.toString() : ELLIPSIS + text.substring(text.length() - BEFORE_MAX);
     }
 
-    private static String head(StringBuilder text) {
-        return text.length() <= BEHIND_MAX ? text.toString() : text.substring(0, BEHIND_MAX) + CUT;
+    private static String truncateEnd(StringBuilder text) {
+        return text.length() <= AFTER_MAX ? text.toString() : text.substring(0, AFTER_MAX) + ELLIPSIS;
     }
 
-    private static int width(String text) {
+    private static int countCodePoints(String text) {
         return text.codePointCount(0, text.length());
     }
 }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 public final class ErrorHints {
     private static final String DATA_BINARY = "curl -d drops the line feeds of a file, --data-binary keeps them";
 
-    static final String ONE_COMMENT = "the whole body is one comment, so nothing would be stored; " + DATA_BINARY;
+    static final String COMMENT_ONLY_BODY = "the whole body is one comment, so nothing would be stored; " + DATA_BINARY;
 
-    static final String WRITTEN_LINE_FEED = "the body has the two characters \\n where a line should "
+    static final String LITERAL_BACKSLASH_N = "the body has the two characters \\n where a line should "
             + "end; printf 'a 1\\nb 2\\n' writes line feeds, echo does so only in some shells";
 
     static final String QUOTED_LINE =
@@ -32,11 +32,11 @@ public final class ErrorHints {
     public static final String UNKNOWN_ENCODING =
             "its Content-Encoding is unknown, so the body was not decoded; " + "gzip and snappy are supported";
 
-    public static final String HALF_PROTOBUF = "it was read as text; protobuf needs Content-Type: "
+    public static final String PROTOBUF_CONTENT_TYPE = "it was read as text; protobuf needs Content-Type: "
             + "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
     /** Matches a number with thousands separators, such as 1,234,567.8, 1.234,5, 1'234 or the Indian 12,34,567. */
-    private static final Pattern GROUPED =
+    private static final Pattern GROUPED_DIGITS =
             Pattern.compile("[+-]?[1-9][0-9]{0,2}(?<separator>[,.'_\u2019\u00A0\u2009\u202F])"
                     + "([0-9]{2,3}\\k<separator>)*[0-9]{3}((?!\\k<separator>)[.,][0-9]+)?");
 
@@ -49,16 +49,16 @@ public final class ErrorHints {
      *
      * @param isOnlyLine true if the body is a single line without a line feed
      */
-    static String insteadOfNumber(String token, boolean isOnlyLine) {
+    static String forInvalidNumber(String token, boolean isOnlyLine) {
         if (token.isEmpty()) {
             return "there is no value; was a shell variable empty?";
         }
         if (token.endsWith("\\n")) {
-            return WRITTEN_LINE_FEED;
+            return LITERAL_BACKSLASH_N;
         }
-        Optional<String> ofCharacters = aboutSeparators(token).or(() -> ConfusableCharacters.in(token));
-        if (ofCharacters.isPresent()) {
-            return ofCharacters.get();
+        Optional<String> characterHint = forDigitSeparators(token).or(() -> ConfusableCharacters.findHint(token));
+        if (characterHint.isPresent()) {
+            return characterHint.get();
         }
         char first = token.charAt(0);
         if (first == '$') {
@@ -83,7 +83,7 @@ public final class ErrorHints {
      * Returns a hint if a number has thousands separators or a decimal comma. An ambiguous comma gets both readings,
      * because the wrong advice would change the value by a factor of 1,000.
      */
-    private static Optional<String> aboutSeparators(String token) {
+    private static Optional<String> forDigitSeparators(String token) {
         if (token.length() > NUMBER_LENGTH_MAX) {
             return Optional.empty();
         }
@@ -91,7 +91,7 @@ public final class ErrorHints {
             return Optional.of("if the comma separates thousands, write " + token.replace(",", "")
                     + "; if it is a decimal comma, write " + token.replace(',', '.'));
         }
-        Matcher grouped = GROUPED.matcher(token);
+        Matcher grouped = GROUPED_DIGITS.matcher(token);
         if (grouped.matches()) {
             return Optional.of("numbers have no thousands separators, and the decimal separator is a point; write "
                     + token.replace(grouped.group("separator"), "").replace(',', '.'));
@@ -102,30 +102,30 @@ public final class ErrorHints {
     }
 
     /** Returns a hint for a line that does not start with a metric name. */
-    static String insteadOfName(byte[] body, int at, int end) {
-        if (startsWith(body, at, end, '-', 'e', ' ') || startsWith(body, at, end, '-', 'e', 'n', ' ')) {
+    static String forMissingName(byte[] body, int offset, int end) {
+        if (startsWith(body, offset, end, '-', 'e', ' ') || startsWith(body, offset, end, '-', 'e', 'n', ' ')) {
             return "-e is part of the body, since echo takes no options in sh; use printf 'NAME VALUE\\n'";
         }
-        if (startsWith(body, at, end, 0x1F, 0x8B)) {
+        if (startsWith(body, offset, end, 0x1F, 0x8B)) {
             return "the body is compressed; set the header Content-Encoding: gzip";
         }
-        if (startsWith(body, at, end, '@')) {
+        if (startsWith(body, offset, end, '@')) {
             return "is this the name of a file? curl reads it with --data-binary @FILE, not with --data-raw";
         }
         return "a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE; comments start with #";
     }
 
     /** Returns a hint for an unexpected byte after a metric name in braces, or an empty string if no hint applies. */
-    static String afterName(byte next) {
+    static String forByteAfterName(byte next) {
         return next == ':' ? "this looks like JSON; a line is NAME VALUE or NAME{LABEL=\"VALUE\"} VALUE" : "";
     }
 
-    private static boolean startsWith(byte[] body, int at, int end, int... start) {
-        if (end - at < start.length) {
+    private static boolean startsWith(byte[] body, int offset, int end, int... prefix) {
+        if (end - offset < prefix.length) {
             return false;
         }
-        for (int i = 0; i < start.length; i++) {
-            if ((body[at + i] & 0xFF) != start[i]) {
+        for (int i = 0; i < prefix.length; i++) {
+            if ((body[offset + i] & 0xFF) != prefix[i]) {
                 return false;
             }
         }

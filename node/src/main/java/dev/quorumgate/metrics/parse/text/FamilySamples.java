@@ -7,12 +7,12 @@ import dev.quorumgate.proto.client.Exemplar;
 import java.util.List;
 
 /** Collects the samples of one family into metrics. */
-public sealed interface FamilySamples permits PlainSamples, CounterSamples, CompositeSamples {
+public sealed interface FamilySamples permits ScalarSamples, CounterSamples, DistributionSamples {
     /**
      * Returns the name of the label that holds a sample's bound: {@code le} for histograms, {@code quantile} for
      * summaries, and otherwise an empty string.
      */
-    String separator();
+    String boundLabelName();
 
     /**
      * Adds a sample to the metric with the given labels.
@@ -26,12 +26,12 @@ public sealed interface FamilySamples permits PlainSamples, CounterSamples, Comp
     void setTimestamp(String timestamp);
 
     /** Attaches an exemplar to the most recently added sample, which must be a counter value or a bucket. */
-    void attach(Exemplar exemplar);
+    void attachExemplar(Exemplar exemplar);
 
     /**
      * Returns the collected metrics in input order.
      *
      * @throws MalformedPushException if a metric is incomplete
      */
-    List<PushedMetric> metrics() throws MalformedPushException;
+    List<PushedMetric> buildMetrics() throws MalformedPushException;
 }

@@ -8,31 +8,31 @@ import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
 
 /** Collects the samples of a histogram or gauge histogram family. */
-public final class HistogramSamples extends CompositeSamples {
-    public HistogramSamples(String name, TextScanner where) {
-        super("le", "histogram", name, where);
+public final class HistogramSamples extends DistributionSamples {
+    public HistogramSamples(String name, TextScanner scanner) {
+        super("le", "histogram", name, scanner);
     }
 
     @Override
     void checkCount(double count) throws MalformedPushException {
-        checkPopulation("count", count);
+        checkNonNegative("count", count);
     }
 
     @Override
     void checkValue(double value) throws MalformedPushException {
-        checkPopulation("bucket population", value);
+        checkNonNegative("bucket population", value);
     }
 
     @Override
-    Metric toMessage(MetricBuilder metric) {
+    Metric toProto(DistributionBuilder metric) {
         Histogram.Builder histogram = Histogram.newBuilder();
         if (metric.hasSum()) {
             histogram.setSampleSum(metric.sum());
         }
-        if (metric.created() != null) {
-            histogram.setCreatedTimestamp(metric.created());
+        if (metric.createdTimestamp() != null) {
+            histogram.setCreatedTimestamp(metric.createdTimestamp());
         }
-        if (countsAreIntegers(metric)) {
+        if (hasIntegerCounts(metric)) {
             addIntegerCounts(metric, histogram);
         } else {
             addFloatCounts(metric, histogram);
@@ -40,37 +40,37 @@ public final class HistogramSamples extends CompositeSamples {
         return Metric.newBuilder().setHistogram(histogram).build();
     }
 
-    private static boolean countsAreIntegers(MetricBuilder metric) {
-        boolean integers = Counts.isInteger(metric.count());
+    private static boolean hasIntegerCounts(DistributionBuilder metric) {
+        boolean allIntegers = Counts.isInteger(metric.count());
         for (int i = 0; i < metric.size(); i++) {
-            integers &= Counts.isInteger(metric.value(i));
+            allIntegers &= Counts.isInteger(metric.value(i));
         }
-        return integers;
+        return allIntegers;
     }
 
-    private static void addIntegerCounts(MetricBuilder metric, Histogram.Builder histogram) {
+    private static void addIntegerCounts(DistributionBuilder metric, Histogram.Builder histogram) {
         if (metric.hasCount()) {
             histogram.setSampleCount(Counts.toUnsigned(metric.count()));
         }
         for (int i = 0; i < metric.size(); i++) {
-            histogram.addBucket(bucket(metric, i).setCumulativeCount(Counts.toUnsigned(metric.value(i))));
+            histogram.addBucket(newBucket(metric, i).setCumulativeCount(Counts.toUnsigned(metric.value(i))));
         }
     }
 
-    private static void addFloatCounts(MetricBuilder metric, Histogram.Builder histogram) {
+    private static void addFloatCounts(DistributionBuilder metric, Histogram.Builder histogram) {
         // A missing count becomes zero, as in the Pushgateway.
-        histogram.setSampleCountFloat(withoutSign(metric.count()));
+        histogram.setSampleCountFloat(normalizeNegativeZero(metric.count()));
         for (int i = 0; i < metric.size(); i++) {
-            histogram.addBucket(bucket(metric, i).setCumulativeCountFloat(withoutSign(metric.value(i))));
+            histogram.addBucket(newBucket(metric, i).setCumulativeCountFloat(normalizeNegativeZero(metric.value(i))));
         }
     }
 
     /** Converts a count of -0 to 0, for consistency with integer counts. */
-    private static double withoutSign(double count) {
+    private static double normalizeNegativeZero(double count) {
         return Math.abs(count);
     }
 
-    private static Bucket.Builder bucket(MetricBuilder metric, int index) {
+    private static Bucket.Builder newBucket(DistributionBuilder metric, int index) {
         Bucket.Builder bucket = Bucket.newBuilder().setUpperBound(metric.bound(index));
         Exemplar exemplar = metric.exemplar(index);
         return exemplar == null ? bucket : bucket.setExemplar(exemplar);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * builder.
  */
 public final class MetricsByLabels<M> {
-    private final Function<List<Label>, M> create;
+    private final Function<List<Label>, M> factory;
     private final Map<LabelSet, M> metrics = new LinkedHashMap<>();
 
     /** The labels of the last lookup, cached because the lines of a metric are usually consecutive. */
@@ -22,22 +22,22 @@ public final class MetricsByLabels<M> {
 
     private @Nullable M last;
 
-    MetricsByLabels(Function<List<Label>, M> create) {
-        this.create = create;
+    MetricsByLabels(Function<List<Label>, M> factory) {
+        this.factory = factory;
     }
 
     /** Returns the metric with the given labels, and creates it if necessary. The caller may reuse the list. */
-    M of(List<Label> labels) {
+    M getOrCreate(List<Label> labels) {
         if (last != null && labels.equals(lastLabels)) {
             return last;
         }
         lastLabels = List.copyOf(labels);
-        last = metrics.computeIfAbsent(LabelSet.of(lastLabels), set -> create.apply(lastLabels));
+        last = metrics.computeIfAbsent(LabelSet.getOrCreate(lastLabels), set -> factory.apply(lastLabels));
         return last;
     }
 
     /** Returns the metric of the most recent lookup. */
-    M last() {
+    M lastAccessed() {
         if (last == null) {
             throw new IllegalStateException("there is no metric yet");
         }
@@ -45,13 +45,13 @@ public final class MetricsByLabels<M> {
     }
 
     /** Returns all metrics in insertion order. */
-    Collection<M> all() {
+    Collection<M> values() {
         return metrics.values();
     }
 
     /** Labels sorted by name. Comparable, so that colliding hash codes cannot slow the map down. */
     private record LabelSet(List<Label> sorted) implements Comparable<LabelSet> {
-        static LabelSet of(List<Label> labels) {
+        static LabelSet getOrCreate(List<Label> labels) {
             List<Label> sorted = new ArrayList<>(labels);
             sorted.sort(Label.BY_NAME);
             return new LabelSet(sorted.equals(labels) ? labels : List.copyOf(sorted));
@@ -61,10 +61,10 @@ public final class MetricsByLabels<M> {
         public int compareTo(LabelSet other) {
             int bySize = Integer.compare(sorted.size(), other.sorted.size());
             for (int i = 0; bySize == 0 && i < sorted.size(); i++) {
-                Label mine = sorted.get(i);
-                Label theirs = other.sorted.get(i);
-                int byName = mine.name().compareTo(theirs.name());
-                int order = byName == 0 ? mine.value().compareTo(theirs.value()) : byName;
+                Label left = sorted.get(i);
+                Label right = other.sorted.get(i);
+                int byName = left.name().compareTo(right.name());
+                int order = byName == 0 ? left.value().compareTo(right.value()) : byName;
                 if (order != 0) {
                     return order;
                 }

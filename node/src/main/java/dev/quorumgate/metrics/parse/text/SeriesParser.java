@@ -16,47 +16,47 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A line without a name is rejected, whereas the Pushgateway adds it to the previous family.
  */
-public final class SeriesParser<F extends SampleFamily> {
+public final class SeriesParser<F extends SampleFamilyBuilder> {
     /** The label count from which duplicates are detected with a set, to avoid quadratic time. */
-    private static final int FEW_LABELS = 16;
+    private static final int LINEAR_SEARCH_MAX = 16;
 
     private final TextScanner scanner;
-    private final TextStrings strings;
-    private final SampleFamilies<F> families;
+    private final TextElementReader elements;
+    private final FamilyResolver<F> families;
 
     private final List<Label> labels = new ArrayList<>();
-    private final Set<String> manyNames = new HashSet<>();
+    private final Set<String> seenLabelNames = new HashSet<>();
     private @Nullable F family;
     private SamplePart part = SamplePart.VALUE;
-    private boolean separated;
+    private boolean hasBound;
     private double bound;
 
-    public SeriesParser(TextScanner scanner, TextStrings strings, SampleFamilies<F> families) {
+    public SeriesParser(TextScanner scanner, TextElementReader elements, FamilyResolver<F> families) {
         this.scanner = scanner;
-        this.strings = strings;
+        this.elements = elements;
         this.families = families;
     }
 
     /** Reads the metric name and labels, and returns the sample's family. */
     public F read() throws MalformedPushException {
         labels.clear();
-        manyNames.clear();
+        seenLabelNames.clear();
         family = null;
-        separated = false;
+        hasBound = false;
         bound = Double.NaN;
         if (scanner.peek() != '{') {
-            Token name = strings.readMetricName();
+            Token name = elements.readMetricName();
             if (name.isEmpty()) {
-                throw noName();
+                throw missingNameError();
             }
-            setName(strings.metricName(name));
-            scanner.skipBlanks();
+            selectFamily(elements.toMetricName(name));
+            scanner.skipWhitespace();
         }
         if (scanner.peek() == '{') {
-            readBraces(family == null);
+            readLabelSet(family == null);
         }
         if (family == null) {
-            throw noName();
+            throw missingNameError();
         }
         return family;
     }
@@ -74,54 +74,54 @@ public final class SeriesParser<F extends SampleFamily> {
         return bound;
     }
 
-    public SamplePart part() {
+    public SamplePart samplePart() {
         return part;
     }
 
-    private void readBraces(boolean nameInside) throws MalformedPushException {
-        scanner.skip();
-        scanner.skipBlanks();
+    private void readLabelSet(boolean expectsName) throws MalformedPushException {
+        scanner.skipByte();
+        scanner.skipWhitespace();
         while (scanner.peek() != '}') {
-            Token token = strings.readLabelName();
+            Token token = elements.readLabelName();
             if (token.isEmpty()) {
-                throw scanner.error("invalid label name for metric " + quotedName(), ErrorHints.PLAIN_NAMES);
+                throw scanner.newError("invalid label name for metric " + quotedName(), ErrorHints.PLAIN_NAMES);
             }
-            scanner.skipBlanks();
+            scanner.skipWhitespace();
             if (scanner.peek() == '=') {
                 readLabel(token);
-            } else if (nameInside) {
-                readNameInside(token);
+            } else if (expectsName) {
+                readNameInBraces(token);
             } else {
-                throw scanner.error("expected '=' after label name, found " + quotedByte(), ErrorHints.PLAIN_NAMES);
+                throw scanner.newError("expected '=' after label name, found " + quoteCurrentByte(), ErrorHints.PLAIN_NAMES);
             }
             if (scanner.peek() == ',') {
-                scanner.skip();
-                scanner.skipBlanks();
+                scanner.skipByte();
+                scanner.skipWhitespace();
             }
         }
         if (family == null) {
-            throw noName();
+            throw missingNameError();
         }
-        scanner.skip();
-        scanner.skipBlanks();
+        scanner.skipByte();
+        scanner.skipWhitespace();
     }
 
     /**
      * Uses a token inside the braces as the metric name. Only then is the type known, so an earlier {@code le} or
      * {@code quantile} label may become the bound.
      */
-    private void readNameInside(Token token) throws MalformedPushException {
+    private void readNameInBraces(Token token) throws MalformedPushException {
         if (family != null) {
-            throw scanner.error("multiple metric names for metric " + quotedName());
+            throw scanner.newError("multiple metric names for metric " + quotedName());
         }
-        if (!atLabelEnd()) {
-            throw scanner.error("unexpected end of metric name " + quotedByte(), ErrorHints.afterName(scanner.peek()));
+        if (!isAtLabelEnd()) {
+            throw scanner.newError("unexpected end of metric name " + quoteCurrentByte(), ErrorHints.forByteAfterName(scanner.peek()));
         }
-        setName(strings.metricName(token));
+        selectFamily(elements.toMetricName(token));
         for (Label label : labels) {
-            if (isSeparator(label.name())) {
+            if (isBoundLabel(label.name())) {
                 labels.remove(label);
-                separate(label);
+                parseBound(label);
                 return;
             }
         }
@@ -129,39 +129,39 @@ public final class SeriesParser<F extends SampleFamily> {
 
     /** Reads a label's value, and stops at the following comma or closing brace. */
     private void readLabel(Token nameToken) throws MalformedPushException {
-        if (nameToken.is("__name__")) {
-            throw scanner.error(
+        if (nameToken.contentEquals("__name__")) {
+            throw scanner.newError(
                     "label name \"__name__\" is reserved", "write the name of the metric before the braces");
         }
-        String name = strings.labelName(nameToken);
-        boolean separates = isSeparator(name);
-        if (separates ? separated : isTaken(name)) {
-            throw scanner.error(
+        String name = elements.toLabelName(nameToken);
+        boolean isBound = isBoundLabel(name);
+        if (isBound ? hasBound : isDuplicateLabel(name)) {
+            throw scanner.newError(
                     "duplicate label names for metric " + quotedName(),
                     "the label " + GoQuote.quote(name) + " occurs twice");
         }
-        scanner.skip();
-        Token valueToken = strings.readLabelValue();
-        String value = valueToken.text();
+        scanner.skipByte();
+        Token valueToken = elements.readLabelValue();
+        String value = valueToken.decodeUtf8();
         if (value == null) {
-            throw scanner.error("invalid label value ", valueToken, "label values are UTF-8");
+            throw scanner.newError("invalid label value ", valueToken, "label values are UTF-8");
         }
-        Label label = scanner.memory().label(name, value);
-        if (separates) {
-            separate(label);
+        Label label = scanner.memory().internLabel(name, value);
+        if (isBound) {
+            parseBound(label);
         } else {
             labels.add(label);
         }
-        scanner.skipBlanks();
-        if (!atLabelEnd()) {
-            throw scanner.error(
+        scanner.skipWhitespace();
+        if (!isAtLabelEnd()) {
+            throw scanner.newError(
                     "unexpected end of label value " + GoQuote.quote(value),
                     "a comma or the closing brace must follow; a quote inside a value is written \\\"");
         }
     }
 
-    private boolean isTaken(String name) {
-        if (labels.size() < FEW_LABELS) {
+    private boolean isDuplicateLabel(String name) {
+        if (labels.size() < LINEAR_SEARCH_MAX) {
             for (Label label : labels) {
                 if (label.name().equals(name)) {
                     return true;
@@ -169,35 +169,35 @@ public final class SeriesParser<F extends SampleFamily> {
             }
             return false;
         }
-        if (manyNames.isEmpty()) {
-            labels.forEach(label -> manyNames.add(label.name()));
+        if (seenLabelNames.isEmpty()) {
+            labels.forEach(label -> seenLabelNames.add(label.name()));
         }
-        return !manyNames.add(name);
+        return !seenLabelNames.add(name);
     }
 
-    private boolean isSeparator(String labelName) {
-        return family != null && labelName.equals(family.samples().separator());
+    private boolean isBoundLabel(String labelName) {
+        return family != null && labelName.equals(family.samples().boundLabelName());
     }
 
-    private void separate(Label label) throws MalformedPushException {
+    private void parseBound(Label label) throws MalformedPushException {
         byte[] value = label.value().getBytes(StandardCharsets.UTF_8);
         try {
             bound = DecimalParser.parse(value, 0, value.length);
         } catch (NotAFloatException e) {
-            throw scanner.error(
+            throw scanner.newError(
                     "expected float as value for '" + label.name() + "' label, got "
                             + GoQuote.quote(value, 0, value.length),
-                    ErrorHints.insteadOfNumber(label.value(), false));
+                    ErrorHints.forInvalidNumber(label.value(), false));
         }
-        separated = true;
+        hasBound = true;
     }
 
-    private void setName(String name) throws MalformedPushException {
-        family = families.of(name);
-        part = family.partOf(name);
+    private void selectFamily(String name) throws MalformedPushException {
+        family = families.resolveFamily(name);
+        part = family.classifySample(name);
     }
 
-    private boolean atLabelEnd() throws MalformedPushException {
+    private boolean isAtLabelEnd() throws MalformedPushException {
         return scanner.peek() == ',' || scanner.peek() == '}';
     }
 
@@ -205,11 +205,11 @@ public final class SeriesParser<F extends SampleFamily> {
         return GoQuote.quote(family == null ? "" : family.name());
     }
 
-    private String quotedByte() throws MalformedPushException {
+    private String quoteCurrentByte() throws MalformedPushException {
         return GoQuote.quoteByte(scanner.peek());
     }
 
-    private MalformedPushException noName() {
-        return scanner.noName("invalid metric name");
+    private MalformedPushException missingNameError() {
+        return scanner.missingNameError("invalid metric name");
     }
 }

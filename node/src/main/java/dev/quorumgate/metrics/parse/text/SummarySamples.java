@@ -7,16 +7,16 @@ import dev.quorumgate.proto.client.Quantile;
 import dev.quorumgate.proto.client.Summary;
 
 /** Collects the samples of a summary family. */
-public final class SummarySamples extends CompositeSamples {
-    public SummarySamples(String name, TextScanner where) {
-        super("quantile", "summary", name, where);
+public final class SummarySamples extends DistributionSamples {
+    public SummarySamples(String name, TextScanner scanner) {
+        super("quantile", "summary", name, scanner);
     }
 
     @Override
     void checkCount(double count) throws MalformedPushException {
-        checkPopulation("count", count);
-        if (!Counts.fits(count)) {
-            throw error("count beyond 64 bits");
+        checkNonNegative("count", count);
+        if (!Counts.fitsInUint64(count)) {
+            throw newError("count beyond 64 bits");
         }
     }
 
@@ -26,7 +26,7 @@ public final class SummarySamples extends CompositeSamples {
     }
 
     @Override
-    Metric toMessage(MetricBuilder metric) {
+    Metric toProto(DistributionBuilder metric) {
         Summary.Builder summary = Summary.newBuilder();
         if (metric.hasCount()) {
             summary.setSampleCount(Counts.toUnsigned(metric.count()));
@@ -34,8 +34,8 @@ public final class SummarySamples extends CompositeSamples {
         if (metric.hasSum()) {
             summary.setSampleSum(metric.sum());
         }
-        if (metric.created() != null) {
-            summary.setCreatedTimestamp(metric.created());
+        if (metric.createdTimestamp() != null) {
+            summary.setCreatedTimestamp(metric.createdTimestamp());
         }
         for (int i = 0; i < metric.size(); i++) {
             summary.addQuantile(

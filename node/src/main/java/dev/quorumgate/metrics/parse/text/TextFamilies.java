@@ -16,44 +16,44 @@ import org.jspecify.annotations.Nullable;
  * <p>As in the Pushgateway, a sample belongs to the family with exactly its name. Failing that, {@code x_sum} and
  * {@code x_count} belong to a summary or histogram {@code x}, and {@code x_bucket} to a histogram {@code x}.
  */
-final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
-    private final TextScanner where;
-    private final List<TextFamilyBuilder> inOrder = new ArrayList<>();
+final class TextFamilies implements FamilyResolver<TextFamilyBuilder> {
+    private final TextScanner scanner;
+    private final List<TextFamilyBuilder> orderedFamilies = new ArrayList<>();
 
     /** The families by name. A summary or histogram is also indexed under each suffixed sample name seen so far. */
     private final Map<String, TextFamilyBuilder> bySampleName = new HashMap<>();
 
-    private boolean mustBeReadAgain;
+    private boolean needsReparse;
 
     /**
      * Creates the collection.
      *
      * @param types the family types that an earlier pass found in TYPE lines, or empty on the first pass
      */
-    TextFamilies(TextScanner where, Map<String, MetricType> types) {
-        this.where = where;
-        types.forEach((name, type) -> of(name).declareType(type));
+    TextFamilies(TextScanner scanner, Map<String, MetricType> types) {
+        this.scanner = scanner;
+        types.forEach((name, type) -> resolveFamily(name).declareType(type));
     }
 
     /** Requests another pass over the body, in which all types are known before any sample is read. */
-    void readAgain() {
-        mustBeReadAgain = true;
+    void requestReparse() {
+        needsReparse = true;
     }
 
-    boolean mustBeReadAgain() {
-        return mustBeReadAgain;
+    boolean needsReparse() {
+        return needsReparse;
     }
 
     /**
      * Returns whether earlier untyped samples are really the sum, count or buckets of the given summary or histogram.
      */
-    boolean hasPartsOf(String name, MetricType type) {
+    boolean hasUntypedComponents(String name, MetricType type) {
         return (type.hasSumAndCount()
-                        && (isPart(name + SamplePart.SUM_SUFFIX) || isPart(name + SamplePart.COUNT_SUFFIX)))
-                || (type.hasBuckets() && isPart(name + SamplePart.BUCKET_SUFFIX));
+                        && (hasUntypedSamples(name + SamplePart.SUM_SUFFIX) || hasUntypedSamples(name + SamplePart.COUNT_SUFFIX)))
+                || (type.hasBuckets() && hasUntypedSamples(name + SamplePart.BUCKET_SUFFIX));
     }
 
-    private boolean isPart(String sampleName) {
+    private boolean hasUntypedSamples(String sampleName) {
         TextFamilyBuilder family = bySampleName.get(sampleName);
         return family != null
                 && family.name().equals(sampleName)
@@ -62,20 +62,20 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
     }
 
     /** Returns the declared type of each family, by name. */
-    Map<String, MetricType> types() {
+    Map<String, MetricType> declaredTypes() {
         Map<String, MetricType> types = new LinkedHashMap<>();
-        inOrder.forEach(family -> types.put(family.name(), family.type()));
+        orderedFamilies.forEach(family -> types.put(family.name(), family.type()));
         return types;
     }
 
     @Override
-    public TextFamilyBuilder of(String sampleName) {
+    public TextFamilyBuilder resolveFamily(String sampleName) {
         TextFamilyBuilder family = bySampleName.get(sampleName);
         if (family == null) {
-            family = ownerOfPart(sampleName);
+            family = findOwningDistribution(sampleName);
             if (family == null) {
-                family = new TextFamilyBuilder(sampleName, where);
-                inOrder.add(family);
+                family = new TextFamilyBuilder(sampleName, scanner);
+                orderedFamilies.add(family);
             }
             bySampleName.put(sampleName, family);
         }
@@ -83,29 +83,29 @@ final class TextFamilies implements SampleFamilies<TextFamilyBuilder> {
     }
 
     /** Returns the families that have samples, in input order. */
-    List<PushedFamily> close() throws MalformedPushException {
-        List<PushedFamily> families = new ArrayList<>(inOrder.size());
-        for (TextFamilyBuilder family : inOrder) {
+    List<PushedFamily> build() throws MalformedPushException {
+        List<PushedFamily> families = new ArrayList<>(orderedFamilies.size());
+        for (TextFamilyBuilder family : orderedFamilies) {
             if (family.hasSamples()) {
-                families.add(family.close());
+                families.add(family.build());
             }
         }
         return families;
     }
 
-    private @Nullable TextFamilyBuilder ownerOfPart(String name) {
-        TextFamilyBuilder owner = familyBefore(SamplePart.SUM_SUFFIX, name);
+    private @Nullable TextFamilyBuilder findOwningDistribution(String name) {
+        TextFamilyBuilder owner = findFamilyWithoutSuffix(SamplePart.SUM_SUFFIX, name);
         if (owner == null) {
-            owner = familyBefore(SamplePart.COUNT_SUFFIX, name);
+            owner = findFamilyWithoutSuffix(SamplePart.COUNT_SUFFIX, name);
         }
         if (owner != null && owner.type().hasSumAndCount()) {
             return owner;
         }
-        owner = familyBefore(SamplePart.BUCKET_SUFFIX, name);
+        owner = findFamilyWithoutSuffix(SamplePart.BUCKET_SUFFIX, name);
         return owner != null && owner.type().hasBuckets() ? owner : null;
     }
 
-    private @Nullable TextFamilyBuilder familyBefore(String suffix, String name) {
+    private @Nullable TextFamilyBuilder findFamilyWithoutSuffix(String suffix, String name) {
         if (!name.endsWith(suffix)) {
             return null;
         }

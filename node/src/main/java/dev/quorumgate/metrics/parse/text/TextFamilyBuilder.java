@@ -10,16 +10,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the metadata and samples of one family in text format 0.0.4 during parsing. */
-public final class TextFamilyBuilder implements SampleFamily {
+public final class TextFamilyBuilder implements SampleFamilyBuilder {
     private final String name;
-    private final TextScanner where;
+    private final TextScanner scanner;
     private MetricType type = MetricType.UNTYPED;
     private @Nullable String help;
     private @Nullable FamilySamples samples;
 
-    TextFamilyBuilder(String name, TextScanner where) {
+    TextFamilyBuilder(String name, TextScanner scanner) {
         this.name = name;
-        this.where = where;
+        this.scanner = scanner;
     }
 
     @Override
@@ -28,7 +28,7 @@ public final class TextFamilyBuilder implements SampleFamily {
     }
 
     @Override
-    public SamplePart partOf(String sampleName) {
+    public SamplePart classifySample(String sampleName) {
         if (sampleName.length() == name.length()) {
             return SamplePart.VALUE;
         }
@@ -52,16 +52,16 @@ public final class TextFamilyBuilder implements SampleFamily {
     }
 
     /** Returns whether a declared type is compatible with the family's earlier TYPE lines. */
-    boolean mayBe(MetricType declared) {
-        return type.fits(declared) || type == MetricType.UNTYPED;
+    boolean canDeclareType(MetricType declared) {
+        return type.isCompatibleWith(declared) || type == MetricType.UNTYPED;
     }
 
     /** Returns whether a type declaration changes the meaning of samples that were already parsed as untyped. */
-    boolean isTypeLate(MetricType declared) {
-        return type == MetricType.UNTYPED && hasSamples() && !declared.isPlain();
+    boolean isLateTypeDeclaration(MetricType declared) {
+        return type == MetricType.UNTYPED && hasSamples() && !declared.isScalar();
     }
 
-    /** Applies a TYPE line, whose type must satisfy {@link #mayBe}. Declaring the family untyped has no effect. */
+    /** Applies a TYPE line, whose type must satisfy {@link #canDeclareType}. Declaring the family untyped has no effect. */
     void declareType(MetricType declared) {
         type = declared == MetricType.UNTYPED ? type : declared;
     }
@@ -75,24 +75,24 @@ public final class TextFamilyBuilder implements SampleFamily {
     public FamilySamples samples() {
         if (samples == null) {
             samples = switch (type) {
-                case COUNTER, GAUGE, UNTYPED -> new PlainSamples(type);
-                case SUMMARY -> new SummarySamples(name, where);
-                case HISTOGRAM, GAUGE_HISTOGRAM -> new HistogramSamples(name, where);
+                case COUNTER, GAUGE, UNTYPED -> new ScalarSamples(type);
+                case SUMMARY -> new SummarySamples(name, scanner);
+                case HISTOGRAM, GAUGE_HISTOGRAM -> new HistogramSamples(name, scanner);
             };
         }
         return samples;
     }
 
-    PushedFamily close() throws MalformedPushException {
+    PushedFamily build() throws MalformedPushException {
         FamilyMetadata metadata = new FamilyMetadata(name, type, Optional.ofNullable(help), Optional.empty());
-        return new PushedFamily(metadata, metrics());
+        return new PushedFamily(metadata, buildMetrics());
     }
 
-    private List<PushedMetric> metrics() throws MalformedPushException {
-        List<PushedMetric> metrics = samples().metrics();
+    private List<PushedMetric> buildMetrics() throws MalformedPushException {
+        List<PushedMetric> metrics = samples().buildMetrics();
         // The TYPE line may follow the samples.
-        return type.isPlain() && metrics.get(0).value()[0] != type.valueTag()
-                ? metrics.stream().map(metric -> metric.as(type)).toList()
+        return type.isScalar() && metrics.get(0).value()[0] != type.valueTag()
+                ? metrics.stream().map(metric -> metric.withType(type)).toList()
                 : metrics;
     }
 }

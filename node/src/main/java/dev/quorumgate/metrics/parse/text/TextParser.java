@@ -12,15 +12,15 @@ import java.util.OptionalLong;
 /**
  * Parses a push in Prometheus text format 0.0.4. Time and memory are linear in the body size for any input.
  *
- * <p>{@link CommentLine} parses comments, and {@link SeriesParser} parses names and labels. {@code docs/differences.md}
+ * <p>{@link CommentLineParser} parses comments, and {@link SeriesParser} parses names and labels. {@code docs/differences.md}
  * lists the differences from the Pushgateway's parser.
  */
 public final class TextParser {
     private final TextScanner scanner;
-    private final TextStrings strings;
+    private final TextElementReader elements;
     private final TextFamilies families;
     private final SeriesParser<TextFamilyBuilder> series;
-    private final CommentLine comment;
+    private final CommentLineParser commentParser;
 
     /**
      * Creates a parser for one pass over the body.
@@ -29,10 +29,10 @@ public final class TextParser {
      */
     private TextParser(byte[] body, int length, NameRules rules, ParserMemory memory, Map<String, MetricType> types) {
         this.scanner = new TextScanner(body, length, memory);
-        this.strings = new TextStrings(scanner, rules);
+        this.elements = new TextElementReader(scanner, rules);
         this.families = new TextFamilies(scanner, types);
-        this.series = new SeriesParser<>(scanner, strings, families);
-        this.comment = new CommentLine(scanner, strings, families, rules);
+        this.series = new SeriesParser<>(scanner, elements, families);
+        this.commentParser = new CommentLineParser(scanner, elements, families, rules);
     }
 
     /**
@@ -46,22 +46,22 @@ public final class TextParser {
             throws MalformedPushException {
         TextParser parser = new TextParser(body, length, rules, memory, Map.of());
         parser.parseLines(true);
-        if (parser.families.mustBeReadAgain()) {
-            TextParser types = new TextParser(body, length, rules, ParserMemory.UNCOUNTED, Map.of());
-            types.parseLines(false);
-            parser = new TextParser(body, length, rules, memory, types.families.types());
+        if (parser.families.needsReparse()) {
+            TextParser typePass = new TextParser(body, length, rules, ParserMemory.UNCOUNTED, Map.of());
+            typePass.parseLines(false);
+            parser = new TextParser(body, length, rules, memory, typePass.families.declaredTypes());
             parser.parseLines(true);
         }
-        return parser.families.close();
+        return parser.families.build();
     }
 
     /** Parses all lines, or only the comment lines if {@code withSamples} is false. */
     private void parseLines(boolean withSamples) throws MalformedPushException {
         while (scanner.nextLine()) {
             if (scanner.peek() == '#') {
-                requireMore();
-                comment.read();
-            } else if (withSamples && !scanner.atLineEnd()) {
+                rejectCommentOnlyBody();
+                commentParser.read();
+            } else if (withSamples && !scanner.isAtLineEnd()) {
                 parseSample();
             }
         }
@@ -69,8 +69,8 @@ public final class TextParser {
 
     private void parseSample() throws MalformedPushException {
         FamilySamples samples = series.read().samples();
-        samples.add(series.part(), series.labels(), series.bound(), strings.readFloat("value"));
-        if (!scanner.atLineEnd()) {
+        samples.add(series.samplePart(), series.labels(), series.bound(), elements.readFloat("value"));
+        if (!scanner.isAtLineEnd()) {
             samples.setTimestamp(parseTimestamp());
         }
     }
@@ -80,15 +80,15 @@ public final class TextParser {
      * rejected.
      */
     private String parseTimestamp() throws MalformedPushException {
-        scanner.skipBlanks();
+        scanner.skipWhitespace();
         Token token = scanner.readWord();
-        OptionalLong timestamp = token.integer();
+        OptionalLong timestamp = token.toLong();
         if (timestamp.isEmpty()) {
-            throw scanner.error("expected integer as timestamp, got ", token, ErrorHints.NO_TIMESTAMP);
+            throw scanner.newError("expected integer as timestamp, got ", token, ErrorHints.NO_TIMESTAMP);
         }
         Token rest = scanner.readRestOfLine();
         if (!rest.isEmpty()) {
-            throw scanner.error("spurious string after timestamp: ", rest, ErrorHints.NO_TIMESTAMP);
+            throw scanner.newError("spurious string after timestamp: ", rest, ErrorHints.NO_TIMESTAMP);
         }
         return Long.toString(timestamp.getAsLong());
     }
@@ -96,12 +96,12 @@ public final class TextParser {
     /**
      * Rejects a body that has become a single comment by losing its line feeds. The push would otherwise store nothing.
      */
-    private void requireMore() throws MalformedPushException {
-        boolean isWritten = scanner.isOnlyLine() && scanner.hasWrittenLineFeed();
-        if (isWritten || scanner.isWholeBody()) {
-            throw scanner.error(
+    private void rejectCommentOnlyBody() throws MalformedPushException {
+        boolean hasLiteralBackslashN = scanner.isOnlyLine() && scanner.hasLiteralBackslashN();
+        if (hasLiteralBackslashN || scanner.isLineWholeBody()) {
+            throw scanner.newError(
                     "unexpected end of input stream",
-                    isWritten ? ErrorHints.WRITTEN_LINE_FEED : ErrorHints.ONE_COMMENT);
+                    hasLiteralBackslashN ? ErrorHints.LITERAL_BACKSLASH_N : ErrorHints.COMMENT_ONLY_BODY);
         }
     }
 }

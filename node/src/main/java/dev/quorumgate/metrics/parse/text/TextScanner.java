@@ -51,18 +51,18 @@ public final class TextScanner {
         if (position >= end) {
             return false;
         }
-        memory.countItem();
+        memory.chargeLineOrMessage();
         int lineFeed = position;
         while (lineFeed < end && body[lineFeed] != '\n') {
             lineFeed++;
         }
         lineEnd = lineFeed;
         contentEnd = lineEnd;
-        while (contentEnd > position && isPadding(body[contentEnd - 1])) {
+        while (contentEnd > position && isTrailingWhitespace(body[contentEnd - 1])) {
             contentEnd--;
         }
-        position += UnicodeText.markLength(body, position, contentEnd); // BOM of an appended Windows file
-        while (position < contentEnd && isBlank(body[position])) {
+        position += UnicodeText.bomLength(body, position, contentEnd); // BOM of an appended Windows file
+        while (position < contentEnd && isSpaceOrTab(body[position])) {
             position++;
         }
         lineStart = position;
@@ -70,12 +70,12 @@ public final class TextScanner {
     }
 
     /** Returns the cached value for the current line's content, or null on a cache miss. */
-    <V> @Nullable V findLine(BytesCache<V> cache) {
+    <V> @Nullable V findCachedLine(BytesCache<V> cache) {
         return cache.get(body, lineStart, contentEnd);
     }
 
     /** Caches a value under the current line's content. */
-    <V> void keepLine(BytesCache<V> cache, V value) {
+    <V> void cacheLine(BytesCache<V> cache, V value) {
         cache.put(body, lineStart, contentEnd, value);
     }
 
@@ -83,11 +83,11 @@ public final class TextScanner {
      * Returns whether the line contains a literal {@code \n} followed by what looks like another line. In some shells,
      * echo does not expand the escape.
      */
-    boolean hasWrittenLineFeed() {
-        for (int at = lineStart; at + 2 < contentEnd; at++) {
-            if (body[at] == '\\'
-                    && body[at + 1] == 'n'
-                    && (body[at + 2] == '#' || NameRules.isStart(body[at + 2], true))) {
+    boolean hasLiteralBackslashN() {
+        for (int offset = lineStart; offset + 2 < contentEnd; offset++) {
+            if (body[offset] == '\\'
+                    && body[offset + 1] == 'n'
+                    && (body[offset + 2] == '#' || NameRules.isLegacyNameStart(body[offset + 2], true))) {
                 return true;
             }
         }
@@ -99,13 +99,13 @@ public final class TextScanner {
         return line == 1 && lineEnd + 1 >= end;
     }
 
-    private boolean isInQuotes() {
+    private boolean isLineQuoted() {
         byte first = lineStart < contentEnd ? body[lineStart] : 0;
         return (first == '"' || first == '\'') && contentEnd - lineStart > 2 && body[contentEnd - 1] == first;
     }
 
     /** Returns whether the body is a single line without a final line feed. */
-    boolean isWholeBody() {
+    boolean isLineWholeBody() {
         return line == 1 && lineEnd == end;
     }
 
@@ -114,21 +114,21 @@ public final class TextScanner {
         return position < contentEnd ? body[position] : (byte) '\n';
     }
 
-    public void skip() {
+    public void skipByte() {
         position++;
     }
 
-    public void skipBlanks() {
-        while (atBlank()) {
+    public void skipWhitespace() {
+        while (isAtWhitespace()) {
             position++;
         }
     }
 
-    public boolean atBlank() {
-        return isBlank(peek());
+    public boolean isAtWhitespace() {
+        return isSpaceOrTab(peek());
     }
 
-    public boolean atLineEnd() {
+    public boolean isAtLineEnd() {
         return position == contentEnd;
     }
 
@@ -136,77 +136,77 @@ public final class TextScanner {
     public Token readWord() {
         int from = position;
         int bits = 0;
-        for (byte b = peek(); !isBlank(b) && b != '\n'; b = peek()) {
+        for (byte b = peek(); !isSpaceOrTab(b) && b != '\n'; b = peek()) {
             bits |= b;
             position++;
         }
-        return tokenFrom(from, bits);
+        return finishToken(from, bits);
     }
 
     /** Reads the rest of the line and removes backslashes, as the Pushgateway does. */
     public Token readRestOfLine() {
         int from = position;
         int bits = 0;
-        boolean backslashes = false;
+        boolean hasBackslash = false;
         for (byte b = peek(); b != '\n'; b = peek()) {
             bits |= b;
-            backslashes |= b == '\\';
+            hasBackslash |= b == '\\';
             position++;
         }
-        if (!backslashes) {
-            return tokenFrom(from, bits);
+        if (!hasBackslash) {
+            return finishToken(from, bits);
         }
         tokenStart = from;
-        int kept = 0;
-        for (int at = from; at < position; at++) {
-            if (body[at] != '\\') {
-                kept = keep(body[at], kept);
+        int unescapedLength = 0;
+        for (int offset = from; offset < position; offset++) {
+            if (body[offset] != '\\') {
+                unescapedLength = appendUnescaped(body[offset], unescapedLength);
             }
         }
-        token.set(unescaped, 0, kept, bits >= 0);
+        token.set(unescaped, 0, unescapedLength, bits >= 0);
         return token;
     }
 
     /** Reads an unquoted name. Returns an empty token if no name starts at the current position. */
-    Token readPlainName(boolean colonAllowed) {
+    Token readUnquotedName(boolean colonAllowed) {
         int from = position;
-        if (NameRules.isStart(peek(), colonAllowed)) {
-            int at = from + 1;
-            while (at < contentEnd && NameRules.isContinuation(body[at], colonAllowed)) {
-                at++;
+        if (NameRules.isLegacyNameStart(peek(), colonAllowed)) {
+            int offset = from + 1;
+            while (offset < contentEnd && NameRules.isLegacyNamePart(body[offset], colonAllowed)) {
+                offset++;
             }
-            position = at;
+            position = offset;
         }
-        return tokenFrom(from, 0);
+        return finishToken(from, 0);
     }
 
     /** Reads and unescapes the input up to the terminator or the end of the line, whichever comes first. */
     Token readEscaped(char terminator) {
         int from = position;
         int bits = 0;
-        int at = from;
-        for (; at < contentEnd && body[at] != terminator && body[at] != '\\'; at++) {
-            bits |= body[at];
+        int offset = from;
+        for (; offset < contentEnd && body[offset] != terminator && body[offset] != '\\'; offset++) {
+            bits |= body[offset];
         }
-        position = at;
-        return peek() == '\\' ? readEscaped(from, bits, terminator) : tokenFrom(from, bits);
+        position = offset;
+        return peek() == '\\' ? unescapeRemainder(from, bits, terminator) : finishToken(from, bits);
     }
 
-    private Token readEscaped(int from, int bitsBefore, char terminator) {
+    private Token unescapeRemainder(int from, int bitsBefore, char terminator) {
         tokenStart = from;
-        int kept = position - from;
-        if (unescaped.length < kept) {
-            unescaped = new byte[2 * kept];
+        int unescapedLength = position - from;
+        if (unescaped.length < unescapedLength) {
+            unescaped = new byte[2 * unescapedLength];
         }
-        System.arraycopy(body, from, unescaped, 0, kept);
+        System.arraycopy(body, from, unescaped, 0, unescapedLength);
         int bits = bitsBefore;
-        boolean isPath = isPathOfWindows(terminator);
+        boolean isPath = looksLikeWindowsPath(terminator);
         for (byte b = peek(); b != terminator && b != '\n'; b = peek()) {
             position++;
-            kept = keep(b == '\\' ? readEscaped(isPath) : b, kept);
+            unescapedLength = appendUnescaped(b == '\\' ? readEscapeSequence(isPath) : b, unescapedLength);
             bits |= b;
         }
-        token.set(unescaped, 0, kept, bits >= 0);
+        token.set(unescaped, 0, unescapedLength, bits >= 0);
         return token;
     }
 
@@ -214,11 +214,11 @@ public final class TextScanner {
      * Returns whether the string contains an invalid escape sequence, which suggests a Windows path. The {@code \n} in
      * {@code C:\new\table} is then not treated as a line feed.
      */
-    private boolean isPathOfWindows(char terminator) {
-        for (int at = position; at < contentEnd && body[at] != terminator; at++) {
-            if (body[at] == '\\') {
-                at++;
-                byte next = at < contentEnd ? body[at] : (byte) '\n';
+    private boolean looksLikeWindowsPath(char terminator) {
+        for (int offset = position; offset < contentEnd && body[offset] != terminator; offset++) {
+            if (body[offset] == '\\') {
+                offset++;
+                byte next = offset < contentEnd ? body[offset] : (byte) '\n';
                 if (next != '\\' && next != '"' && next != 'n') {
                     return true;
                 }
@@ -231,77 +231,77 @@ public final class TextScanner {
      * Decodes the escape sequence after a backslash. As in Prometheus, a backslash that starts no valid sequence is
      * literal, which suits Windows paths.
      */
-    private byte readEscaped(boolean isPath) {
-        byte meant = switch (peek()) {
+    private byte readEscapeSequence(boolean isPath) {
+        byte decoded = switch (peek()) {
             case '\\' -> '\\';
             case '"' -> '"';
             case 'n' -> isPath ? 0 : (byte) '\n';
             default -> 0;
         };
-        position += meant == 0 ? 0 : 1;
-        return meant == 0 ? (byte) '\\' : meant;
+        position += decoded == 0 ? 0 : 1;
+        return decoded == 0 ? (byte) '\\' : decoded;
     }
 
-    private int keep(byte b, int kept) {
-        if (kept == unescaped.length) {
-            unescaped = Arrays.copyOf(unescaped, Math.max(64, 2 * kept));
+    private int appendUnescaped(byte b, int unescapedLength) {
+        if (unescapedLength == unescaped.length) {
+            unescaped = Arrays.copyOf(unescaped, Math.max(64, 2 * unescapedLength));
         }
-        unescaped[kept] = b;
-        return kept + 1;
+        unescaped[unescapedLength] = b;
+        return unescapedLength + 1;
     }
 
-    private Token tokenFrom(int from, int bits) {
+    private Token finishToken(int from, int bits) {
         tokenStart = from;
         token.set(body, from, position, bits >= 0);
         return token;
     }
 
     /** Creates a parse error at the current position. */
-    public MalformedPushException error(String message) {
-        return error(message, "");
+    public MalformedPushException newError(String message) {
+        return newError(message, "");
     }
 
     /** Creates a parse error at the current position, with a hint that may be empty. */
-    public MalformedPushException error(String message, String advice) {
-        return errorAt(position, message, advice);
+    public MalformedPushException newError(String message, String hint) {
+        return newErrorAt(position, message, hint);
     }
 
     /** Creates a parse error at the most recent token, which is quoted at the end of the message. */
-    public MalformedPushException error(String message, Token offending) {
-        return error(message, offending, "");
+    public MalformedPushException newError(String message, Token offending) {
+        return newError(message, offending, "");
     }
 
     /** Creates a parse error with a hint at the most recent token, which is quoted at the end of the message. */
-    public MalformedPushException error(String message, Token offending, String advice) {
-        return errorAt(tokenStart, message + offending.quoted(), advice);
+    public MalformedPushException newError(String message, Token offending, String hint) {
+        return newErrorAt(tokenStart, message + offending.toQuotedString(), hint);
     }
 
     /** Creates the parse error for an invalid number, with a hint about the likely cause. */
-    MalformedPushException noNumber(String message, Token offending) {
-        String text = offending.text();
-        String advice = text == null ? "" : ErrorHints.insteadOfNumber(text, isWholeBody());
-        return error(message, offending, hasWrittenLineFeed() ? ErrorHints.WRITTEN_LINE_FEED : advice);
+    MalformedPushException invalidNumberError(String message, Token offending) {
+        String text = offending.decodeUtf8();
+        String hint = text == null ? "" : ErrorHints.forInvalidNumber(text, isLineWholeBody());
+        return newError(message, offending, hasLiteralBackslashN() ? ErrorHints.LITERAL_BACKSLASH_N : hint);
     }
 
     /** Creates the parse error for a missing metric name, with a hint about the likely cause. */
-    MalformedPushException noName(String message) {
-        return error(message, ErrorHints.insteadOfName(body, position, contentEnd));
+    MalformedPushException missingNameError(String message) {
+        return newError(message, ErrorHints.forMissingName(body, position, contentEnd));
     }
 
-    private MalformedPushException errorAt(int place, String message, String advice) {
+    private MalformedPushException newErrorAt(int offset, String message, String hint) {
         return new MalformedPushException(
                 "text format parsing error in line " + line + ": " + message,
-                ErrorExcerpt.of(body, end, line, Math.min(place, end)),
-                ConfusableCharacters.at(body, place, contentEnd)
-                        .orElse(isInQuotes() ? ErrorHints.QUOTED_LINE : advice));
+                ErrorExcerpt.format(body, end, line, Math.min(offset, end)),
+                ConfusableCharacters.findHintAt(body, offset, contentEnd)
+                        .orElse(isLineQuoted() ? ErrorHints.QUOTED_LINE : hint));
     }
 
     /** Returns whether a byte is ignored at the end of a line: a space, tab or carriage return. */
-    public static boolean isPadding(byte b) {
-        return isBlank(b) || b == '\r';
+    public static boolean isTrailingWhitespace(byte b) {
+        return isSpaceOrTab(b) || b == '\r';
     }
 
-    private static boolean isBlank(byte b) {
+    private static boolean isSpaceOrTab(byte b) {
         return b == ' ' || b == '\t';
     }
 }

@@ -32,7 +32,7 @@ public final class Token {
         return ascii;
     }
 
-    public boolean is(String asciiText) {
+    public boolean contentEquals(String asciiText) {
         if (to - from != asciiText.length()) {
             return false;
         }
@@ -46,17 +46,17 @@ public final class Token {
 
     /** Returns the token as a string, or null if it is not valid UTF-8. */
     @Nullable
-    public String text() {
+    public String decodeUtf8() {
         return ascii ? pool.get(bytes, from, to) : Utf8.decode(bytes, from, to);
     }
 
-    double toFloat() throws NotAFloatException {
+    double toDouble() throws NotAFloatException {
         return DecimalParser.parse(bytes, from, to);
     }
 
     /** Parses the token as a signed 64-bit decimal integer, or returns empty if parsing fails. */
-    OptionalLong integer() {
-        String text = ascii ? text() : null;
+    OptionalLong toLong() {
+        String text = ascii ? decodeUtf8() : null;
         if (text == null) {
             return OptionalLong.empty();
         }
@@ -68,7 +68,7 @@ public final class Token {
     }
 
     /** Returns the token quoted for error messages. */
-    String quoted() {
+    String toQuotedString() {
         return GoQuote.quote(bytes, from, to);
     }
 }

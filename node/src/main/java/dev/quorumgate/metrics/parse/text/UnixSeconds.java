@@ -16,20 +16,20 @@ public final class UnixSeconds {
     private UnixSeconds() {}
 
     /** Returns whether a {@link Timestamp} can represent the given Unix time. */
-    public static boolean fits(double seconds) {
+    public static boolean isInRange(double seconds) {
         return seconds >= SECONDS_MIN && seconds < SECONDS_END;
     }
 
     /**
-     * Converts Unix seconds, which must be {@linkplain #fits in range}, to a timestamp. Uses the number's decimal
+     * Converts Unix seconds, which must be {@linkplain #isInRange in range}, to a timestamp. Uses the number's decimal
      * representation, so that the nanoseconds match the digits that the client wrote.
      */
-    public static Timestamp ofSeconds(double seconds) {
+    public static Timestamp toTimestamp(double seconds) {
         BigDecimal exact = BigDecimal.valueOf(seconds).setScale(NANOS_DIGITS, RoundingMode.HALF_EVEN);
-        BigDecimal whole = exact.setScale(0, RoundingMode.FLOOR);
-        BigDecimal nanos = exact.subtract(whole).scaleByPowerOfTen(NANOS_DIGITS);
+        BigDecimal wholeSeconds = exact.setScale(0, RoundingMode.FLOOR);
+        BigDecimal nanos = exact.subtract(wholeSeconds).scaleByPowerOfTen(NANOS_DIGITS);
         return Timestamp.newBuilder()
-                .setSeconds(whole.longValueExact())
+                .setSeconds(wholeSeconds.longValueExact())
                 .setNanos(nanos.intValueExact())
                 .build();
     }

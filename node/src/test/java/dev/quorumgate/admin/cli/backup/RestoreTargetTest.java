@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreTargetTest {
-    private static final String MEMBER =
+    private static final String MEMBER_FLAGS =
             "--cluster.node-id=b --cluster.initial-members=a=127.0.0.1:7000,b=127.0.0.1:7010 --cluster.tls-dir=/tls --web.config.file=/web.yml";
 
     @TempDir
@@ -24,26 +24,26 @@ class RestoreTargetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/srv/data", "/srv/./data/"})
-    void theServiceProvidesTheDefaults(String path) throws IOException {
-        RestoreTarget target = target(MEMBER, path, "");
+    void defaultsToLocalServiceSettings(String path) throws IOException {
+        RestoreTarget target = resolveTarget(MEMBER_FLAGS, path, "");
 
         assertThat(target.node()).isEqualTo("b");
-        assertThat(target.members().orElseThrow().all()).hasSize(2);
+        assertThat(target.members().orElseThrow().members()).hasSize(2);
         assertThat(target.startCommand(line -> line)).isEqualTo("sudo systemctl start quorumgate");
-        assertThat(target.serviceChanges()).isEmpty();
+        assertThat(target.requiredServiceChanges()).isEmpty();
     }
 
     @Test
-    void aSingleServiceStaysSingle() throws IOException {
-        RestoreTarget target = target("", "", "");
+    void singleNodeServiceIsRestoredAsSingleNode() throws IOException {
+        RestoreTarget target = resolveTarget("", "", "");
 
         assertThat(target.members()).isEmpty();
-        assertThat(target.serviceChanges()).isEmpty();
+        assertThat(target.requiredServiceChanges()).isEmpty();
     }
 
     @Test
-    void anotherDirectoryGetsTheProtectionButNotTheMembers() throws IOException {
-        RestoreTarget target = target(MEMBER, "/rehearsal", "");
+    void differentDirectoryInheritsSecurityFlagsButNotMembers() throws IOException {
+        RestoreTarget target = resolveTarget(MEMBER_FLAGS, "/rehearsal", "");
 
         assertThat(target.node()).isEqualTo("n1");
         assertThat(target.members()).isEmpty();
@@ -51,8 +51,8 @@ class RestoreTargetTest {
     }
 
     @Test
-    void namesTheSettingsThatDoNotMatch() throws IOException {
-        assertThat(target(MEMBER + " --cluster.join=127.0.0.1", "", "n1=x").serviceChanges())
+    void listsServiceFlagsThatMustChange() throws IOException {
+        assertThat(resolveTarget(MEMBER_FLAGS + " --cluster.join=127.0.0.1", "", "n1=x").requiredServiceChanges())
                 .containsExactly(
                         "set --cluster.node-id=n1",
                         "set --cluster.initial-members=n1=x:9191:9192",
@@ -60,37 +60,37 @@ class RestoreTargetTest {
     }
 
     @Test
-    void aMemberWithoutAListDoesNotBecomeASingleNode() {
-        assertThatThrownBy(() -> target("--cluster.join=127.0.0.1:7001", "", ""))
+    void requiresMembersOptionForJoinedMember() {
+        assertThatThrownBy(() -> resolveTarget("--cluster.join=127.0.0.1:7001", "", ""))
                 .hasMessageStartingWith("--members is required");
     }
 
     @Test
-    void aTypoInTheSettingsDoesNotYieldASingleNode() throws IOException {
+    void reportsMisspelledServiceFlag() throws IOException {
         String typo = "--cluster.initial-member=a,b,c";
 
-        assertThatThrownBy(() -> target(typo, "", "")).hasMessageContaining("did you mean --cluster.initial-members");
-        assertThat(target(typo, "/rehearsal", "").serviceChanges())
+        assertThatThrownBy(() -> resolveTarget(typo, "", "")).hasMessageContaining("did you mean --cluster.initial-members");
+        assertThat(resolveTarget(typo, "/rehearsal", "").requiredServiceChanges())
                 .singleElement()
                 .asString()
                 .contains("unknown flag");
     }
 
-    private RestoreTarget target(String flags, String path, String members) throws IOException {
+    private RestoreTarget resolveTarget(String flags, String path, String members) throws IOException {
         Map<String, String> environment = Map.of(
                 "QUORUMGATE_STORAGE_PATH",
                 "/srv/data",
                 "QUORUMGATE_SERVICE_FLAGS",
                 Files.writeString(directory.resolve("flags"), flags).toString());
         return RestoreTarget.of(
-                given(path).map(Path::of),
+                optionalIfNonEmpty(path).map(Path::of),
                 Optional.empty(),
-                given(members),
-                LocalService.of(environment, Machine.LOCAL).map(LocalService::readMember),
+                optionalIfNonEmpty(members),
+                LocalService.of(environment, Machine.LOCAL).map(LocalService::readMemberSettings),
                 IllegalArgumentException::new);
     }
 
-    private static Optional<String> given(String text) {
+    private static Optional<String> optionalIfNonEmpty(String text) {
         return Optional.of(text).filter(any -> !text.isEmpty());
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandHelpTest {
     @Test
-    void aCommandDescribesItsOwnFlagsAndOnlyNamesTheSharedOnes() {
+    void describesCommandFlagsAndOnlyListsSharedFlags() {
         StringWriter out = new StringWriter();
 
         Cli.run(List.of("member", "add", "--help"), new PrintWriter(out), new PrintWriter(out));

@@ -10,7 +10,7 @@ import picocli.CommandLine;
 
 class DurationConverterTest {
     @Test
-    void anAgeMayHaveDaysAndWeeks() {
+    void sinceOptionAcceptsDaysAndWeeks() {
         Duration since = new CommandLine(new GroupRestoreCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .parseArgs("--since", "1w1d")
@@ -20,7 +20,7 @@ class DurationConverterTest {
     }
 
     @Test
-    void aCommandWaitsAtMostOneDay() {
+    void rejectsDurationsOverOneDay() {
         assertThat(new DurationConverter().convert("1d")).hasHours(24);
         assertThatThrownBy(() -> new DurationConverter().convert("2d")).hasMessageContaining("up to 24h");
     }

@@ -24,7 +24,7 @@ class EndpointsTest {
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @ParameterizedTest
     @ValueSource(strings = {"backup save FILE", "member add n4=127.0.0.1:1:2 --wait=1h"})
-    void connectingEndsAfterTheTimeout(String command, @TempDir Path directory) throws Exception {
+    void connectingToFrozenNodeTimesOut(String command, @TempDir Path directory) throws Exception {
         try (ServerSocket frozen = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             List<String> arguments = new ArrayList<>(
                     List.of(command.replace("FILE", directory.resolve("backup").toString())

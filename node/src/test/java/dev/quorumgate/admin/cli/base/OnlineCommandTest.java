@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class OnlineCommandTest {
     @Test
-    void theOutcomeIsUnknownAfterATimeoutOrALostConnection() {
+    void outcomeIsUnknownAfterTimeoutOrLostConnection() {
         assertThat(OnlineCommand.isOutcomeUnknown(Status.DEADLINE_EXCEEDED.asRuntimeException()))
                 .isTrue();
         assertThat(OnlineCommand.isOutcomeUnknown(Status.UNAVAILABLE.asRuntimeException()))

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CertificateCheckTest {
     @ParameterizedTest
     @CsvSource({"365, 3, true", "365, 20, false", "6, 3, false", "6, -1, true"})
-    void aShortLivedCertificateIsNoErrorUntilItExpires(int lifetimeDays, int daysLeft, boolean isError) {
+    void reportsErrorForShortLivedCertificateOnlyAfterExpiry(int lifetimeDays, int daysLeft, boolean isError) {
         Findings findings = new Findings();
-        Instant end = Instant.EPOCH.plus(Duration.ofDays(daysLeft));
+        Instant expiry = Instant.EPOCH.plus(Duration.ofDays(daysLeft));
 
         new CertificateCheck("https://gateway", Instant.EPOCH, findings)
-                .served("CN=gateway", end.minus(Duration.ofDays(lifetimeDays)), end);
+                .checkServedCertificate("CN=gateway", expiry.minus(Duration.ofDays(lifetimeDays)), expiry);
 
         assertThat(findings.hasError()).isEqualTo(isError);
     }

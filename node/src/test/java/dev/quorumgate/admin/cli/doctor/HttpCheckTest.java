@@ -18,7 +18,7 @@ class HttpCheckTest {
         "400 No required SSL certificate was sent, WARNING",
         "400 The plain HTTP request was sent to HTTPS port, ERROR"
     })
-    void nginxAskingForAClientCertificateIsOnlyAWarning(String title, Findings.Level level) throws Exception {
+    void onlyWarnsWhenNginxRequiresClientCertificate(String title, Findings.Severity level) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(400, 0);
@@ -34,6 +34,6 @@ class HttpCheckTest {
             server.stop(0);
         }
 
-        assertThat(findings.all()).extracting(Findings.Finding::level).containsExactly(level);
+        assertThat(findings.toList()).extracting(Findings.Finding::severity).containsExactly(level);
     }
 }

@@ -2,7 +2,7 @@ package dev.quorumgate.admin.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.admin.cli.doctor.Findings.Level;
+import dev.quorumgate.admin.cli.doctor.Findings.Severity;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.state.rules.Rules;
 import java.util.List;
@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ScrapeConfigCheckTest {
-    private static final ScrapeConfigCheck.Cluster THREE =
-            new ScrapeConfigCheck.Cluster(Set.of("host1", "host2", "host3"), 3, List.of());
+    private static final ScrapeConfigCheck.ScrapedCluster THREE_NODES =
+            new ScrapeConfigCheck.ScrapedCluster(Set.of("host1", "host2", "host3"), 3, List.of());
 
-    private static final String AS_ADVISED = """
+    private static final String RECOMMENDED_CONFIG = """
             global: {scrape_interval: 15s}
             scrape_configs:
               - job_name: other
@@ -30,7 +30,7 @@ class ScrapeConfigCheckTest {
                 static_configs: [{targets: ["host1:9091"]}, {targets: ["host2:9091", "host3:9091"]}]
             """;
 
-    private static final String FOR_A_PUSHGATEWAY = """
+    private static final String PUSHGATEWAY_CONFIG = """
             scrape_configs:
               - job_name: pushgateway
                 honor_labels: true
@@ -47,13 +47,13 @@ class ScrapeConfigCheckTest {
             """;
 
     @Test
-    void acceptsTheRecommendedConfiguration() {
-        assertThat(check(AS_ADVISED, THREE)).containsExactly("OK: no common error found");
+    void acceptsRecommendedConfig() {
+        assertThat(runCheck(RECOMMENDED_CONFIG, THREE_NODES)).containsExactly("OK: no common error found");
     }
 
     @Test
-    void acceptsAPushgatewaysConfigurationForOneNode() {
-        assertThat(check(FOR_A_PUSHGATEWAY, new ScrapeConfigCheck.Cluster(Set.of("127.0.0.1"), 1, List.of())))
+    void acceptsPushgatewayConfigForSingleNode() {
+        assertThat(runCheck(PUSHGATEWAY_CONFIG, new ScrapeConfigCheck.ScrapedCluster(Set.of("127.0.0.1"), 1, List.of())))
                 .containsExactly("OK: no common error found");
     }
 
@@ -71,23 +71,23 @@ class ScrapeConfigCheckTest {
             scrape_configs: | rules: | ERROR: no job in it seems to scrape this cluster
             scrape_configs: | '[' | ERROR: it is not valid YAML
             """)
-    void tellsWhatIsEasilyGotWrong(String right, String wrong, String finding) {
+    void reportsCommonConfigErrors(String correct, String wrong, String finding) {
         String replacement = wrong.replace(", scrape_interval", "\n    scrape_interval");
 
-        List<String> found = check(AS_ADVISED.replace(right, replacement), THREE);
+        List<String> findings = runCheck(RECOMMENDED_CONFIG.replace(correct, replacement), THREE_NODES);
 
-        assertThat(found).anyMatch(each -> each.startsWith(finding)).noneMatch(each -> each.startsWith("OK"));
+        assertThat(findings).anyMatch(each -> each.startsWith(finding)).noneMatch(each -> each.startsWith("OK"));
     }
 
     @Test
-    void reportsAScrapeConfigurationMadeForASinglePushgateway() {
-        assertThat(check(FOR_A_PUSHGATEWAY, THREE))
+    void reportsPushgatewayConfigUsedForCluster() {
+        assertThat(runCheck(PUSHGATEWAY_CONFIG, THREE_NODES))
                 .hasSize(1)
                 .first()
                 .asString()
                 .startsWith("ERROR: it has one target")
                 .contains("the nodes' own counters come from a different node each time");
-        assertThat(check(FOR_A_PUSHGATEWAY.replace("\"gateway:9091\"", "a:9091, b:9091, c:9091"), THREE))
+        assertThat(runCheck(PUSHGATEWAY_CONFIG.replace("\"gateway:9091\"", "a:9091, b:9091, c:9091"), THREE_NODES))
                 .hasSize(1)
                 .first()
                 .asString()
@@ -95,16 +95,16 @@ class ScrapeConfigCheckTest {
     }
 
     @Test
-    void acceptsTheNameOfAScrapeJob() {
-        ScrapeConfigCheck.Cluster named = new ScrapeConfigCheck.Cluster(Set.of(), 1, List.of("batch"));
-        String file = FOR_A_PUSHGATEWAY.replace("pushgateway", "batch").replace("true", "false");
+    void checksScrapeJobSelectedByName() {
+        ScrapeConfigCheck.ScrapedCluster named = new ScrapeConfigCheck.ScrapedCluster(Set.of(), 1, List.of("batch"));
+        String file = PUSHGATEWAY_CONFIG.replace("pushgateway", "batch").replace("true", "false");
 
-        assertThat(check(file, named)).singleElement().asString().startsWith("ERROR: without honor_labels");
+        assertThat(runCheck(file, named)).singleElement().asString().startsWith("ERROR: without honor_labels");
     }
 
     @Test
-    void reportsWhereYamlIsInvalidWithoutQuotingIt() {
-        assertThat(check("basic_auth:\n  password: [secret\njobs: 1\n", THREE))
+    void reportsYamlErrorLineWithoutLeakingContent() {
+        assertThat(runCheck("basic_auth:\n  password: [secret\njobs: 1\n", THREE_NODES))
                 .singleElement()
                 .asString()
                 .startsWith("ERROR: it is not valid YAML: line 3: ")
@@ -124,50 +124,50 @@ class ScrapeConfigCheckTest {
             basic_auth: {username: ops, password_ref: password}         | 1 | OK
             basic_auth: {username_file: user, password: secret}         | 1 | OK
             """)
-    void findsJobsThatTheNodesRefuse(String setting, int count, String finding) throws Exception {
+    void reportsScrapeJobsLackingCredentialsOrPermission(String setting, int count, String finding) throws Exception {
         ScrapeAuthCheck access =
                 new ScrapeAuthCheck(false, Set.of("prometheus", "batch", "etl", "ops"), RulesParser.parse(ACCESS));
 
-        assertThat(check(withEachJob(setting), THREE, access))
+        assertThat(runCheck(configWithJobSetting(setting), THREE_NODES, access))
                 .hasSize(count)
                 .allSatisfy(each -> assertThat(each).startsWith(finding).doesNotContain("secret"));
     }
 
     @Test
-    void withoutPasswordsOnlyACertificateNamesTheUser() throws Exception {
+    void onlyCertificateIdentifiesUserWithoutBasicAuth() throws Exception {
         ScrapeAuthCheck access = new ScrapeAuthCheck(false, Set.of(), RulesParser.parse(ACCESS));
 
-        assertThat(check(withEachJob("basic_auth: {username: prometheus, password: secret}"), THREE, access))
+        assertThat(runCheck(configWithJobSetting("basic_auth: {username: prometheus, password: secret}"), THREE_NODES, access))
                 .hasSize(2)
                 .allMatch(each -> each.startsWith("ERROR: an anonymous client lacks the permission"));
-        assertThat(check(withEachJob("tls_config: {cert_file: prometheus.crt}"), THREE, access))
+        assertThat(runCheck(configWithJobSetting("tls_config: {cert_file: prometheus.crt}"), THREE_NODES, access))
                 .containsExactly("OK: no common error found");
     }
 
     @Test
-    void findsAJobWithoutTheTlsOfTheNodes() {
+    void reportsPlaintextScrapeJobWhenNodesUseTls() {
         ScrapeAuthCheck access = new ScrapeAuthCheck(true, Set.of(), Rules.NONE);
 
-        assertThat(check(AS_ADVISED, THREE, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
-        assertThat(check(withEachJob("scheme: https"), THREE, access)).containsExactly("OK: no common error found");
+        assertThat(runCheck(RECOMMENDED_CONFIG, THREE_NODES, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
+        assertThat(runCheck(configWithJobSetting("scheme: https"), THREE_NODES, access)).containsExactly("OK: no common error found");
     }
 
-    private static String withEachJob(String setting) {
-        return AS_ADVISED.replace("    params:", "    " + setting + "\n    params:");
+    private static String configWithJobSetting(String setting) {
+        return RECOMMENDED_CONFIG.replace("    params:", "    " + setting + "\n    params:");
     }
 
-    private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster) {
-        return check(text, cluster, ScrapeAuthCheck.OPEN);
+    private static List<String> runCheck(String text, ScrapeConfigCheck.ScrapedCluster cluster) {
+        return runCheck(text, cluster, ScrapeAuthCheck.UNRESTRICTED);
     }
 
-    private static List<String> check(String text, ScrapeConfigCheck.Cluster cluster, ScrapeAuthCheck access) {
+    private static List<String> runCheck(String text, ScrapeConfigCheck.ScrapedCluster cluster, ScrapeAuthCheck access) {
         Findings findings = new Findings();
         ScrapeConfigCheck.run(text, cluster, access, findings);
-        findings.all().stream()
-                .filter(each -> each.level() != Level.OK)
-                .forEach(each -> assertThat(each.advice()).as(each.what()).isNotEmpty());
-        return findings.all().stream()
-                .map(each -> each.level() + ": " + each.what())
+        findings.toList().stream()
+                .filter(each -> each.severity() != Severity.OK)
+                .forEach(each -> assertThat(each.advice()).as(each.message()).isNotEmpty());
+        return findings.toList().stream()
+                .map(each -> each.severity() + ": " + each.message())
                 .toList();
     }
 }

@@ -16,86 +16,86 @@ import org.junit.jupiter.api.Test;
  */
 class UnreachableMemberFindingsTest {
     @Test
-    void includesTheLossOfTheMajority() {
-        StatusReply.Builder status = status(2, 0).clearLeader();
+    void mergesQuorumLossIntoMemberFinding() {
+        StatusReply.Builder status = clusterStatus(2, 0).clearLeader();
         status.getMembersBuilder(0).getReportBuilder().addAlarmsBuilder().setKind(AlarmKind.NO_LEADER);
 
-        assertThat(errors(status)).singleElement().satisfies(error -> {
-            assertThat(error.where()).isEqualTo("n2");
-            assertThat(error.what()).contains("refused", "too few for a quorum", "NO_LEADER");
+        assertThat(findErrors(status)).singleElement().satisfies(error -> {
+            assertThat(error.location()).isEqualTo("n2");
+            assertThat(error.message()).contains("refused", "too few for a quorum", "NO_LEADER");
             assertThat(error.advice()).contains("recover plan");
         });
     }
 
     @Test
-    void includesTheElectionAfterTheLeaderHasStopped() {
-        assertThat(errors(status(3, 2).clearLeader()))
-                .extracting(Finding::where)
+    void mergesMissingLeaderIntoMemberFinding() {
+        assertThat(findErrors(clusterStatus(3, 2).clearLeader()))
+                .extracting(Finding::location)
                 .containsExactly("n3");
     }
 
     @Test
-    void reportsTheQuorumIfAnotherVoterIsUnhealthyToo() {
-        assertThat(errors(status(3, 1))).extracting(Finding::check).containsExactly("quorum", "members");
+    void reportsQuorumSeparatelyIfAnotherVoterIsUnhealthy() {
+        assertThat(findErrors(clusterStatus(3, 1))).extracting(Finding::check).containsExactly("quorum", "members");
     }
 
     @Test
-    void doesNotBlameAMemberWithoutAVote() {
-        StatusReply.Builder status = status(3, 2);
+    void doesNotAttributeQuorumErrorToNonVoter() {
+        StatusReply.Builder status = clusterStatus(3, 2);
         status.getMembersBuilder(0).getReportBuilder().removeVoters(2);
         status.getQuorumBuilder().setVoters(2);
 
-        assertThat(errors(status)).extracting(Finding::check).containsExactly("quorum", "members");
+        assertThat(findErrors(status)).extracting(Finding::check).containsExactly("quorum", "members");
     }
 
     @Test
-    void namesTheNetworkIfAnotherMemberGetsAnAnswer() {
-        UnreachableMemberFindings silent =
-                new UnreachableMemberFindings(status(3, 2).build());
+    void reportsMemberReachableFromOnlySomePeers() {
+        UnreachableMemberFindings unreachable =
+                new UnreachableMemberFindings(clusterStatus(3, 2).build());
         Findings findings = new Findings();
 
-        silent.takeReach(
+        unreachable.tryAttributeProbe(
                 "n2",
                 DiagnoseReply.Reach.newBuilder()
                         .setMember("n3")
                         .setAddress("127.0.0.3:9192")
                         .build());
-        silent.report(findings);
+        unreachable.addFindings(findings);
 
-        assertThat(findings.all().get(0).what()).startsWith("it responds to n2, but not to n1");
+        assertThat(findings.toList().get(0).message()).startsWith("it responds to n2, but not to n1");
     }
 
     @Test
-    void takesOnlyTheAddressesOfSilentMembers() {
-        UnreachableMemberFindings silent =
-                new UnreachableMemberFindings(status(3, 2).build());
+    void matchesOnlyAddressesOfUnreachableMembers() {
+        UnreachableMemberFindings unreachable =
+                new UnreachableMemberFindings(clusterStatus(3, 2).build());
 
-        assertThat(silent.takeEndpoint("127.0.0.3:9192")).isTrue();
-        assertThat(silent.takeEndpoint("127.0.0.3:9193")).isFalse();
-        assertThat(silent.takeEndpoint("127.0.0.2:9192")).isFalse();
-        assertThat(silent.takeUrl("http://127.0.0.3:9091", "127.0.0.3")).isTrue();
-        assertThat(silent.takeUrl("http://127.0.0.2:9091", "127.0.0.2")).isFalse();
+        assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.3:9192")).isTrue();
+        assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.3:9193")).isFalse();
+        assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.2:9192")).isFalse();
+        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.3:9091", "127.0.0.3")).isTrue();
+        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.2:9091", "127.0.0.2")).isFalse();
     }
 
     @Test
-    void suggestsNoRecoveryWhileAQuorumIsRunning() {
-        StatusReply.Builder status = status(3, 2).clearLeader();
+    void doesNotSuggestRecoveryWhileQuorumIsRunning() {
+        StatusReply.Builder status = clusterStatus(3, 2).clearLeader();
         status.getMembersBuilder(0).getReportBuilder().addAlarmsBuilder().setKind(AlarmKind.NO_LEADER);
 
-        assertThat(errors(status).toString())
+        assertThat(findErrors(status).toString())
                 .contains("a majority of the voters is running")
                 .doesNotContain("recover plan");
     }
 
     @Test
-    void reportsNoLossOfQuorumWhileImpairedVotersHaveALeader() {
-        assertThat(errors(status(3, 0)).toString())
+    void reportsNoQuorumLossWhileImpairedVotersHaveLeader() {
+        assertThat(findErrors(clusterStatus(3, 0)).toString())
                 .contains("there is a leader")
                 .doesNotContain("too few for a quorum");
     }
 
     /** Returns a cluster status in which the last voter is unreachable. */
-    private static StatusReply.Builder status(int voters, int healthy) {
+    private static StatusReply.Builder clusterStatus(int voters, int healthy) {
         StatusReply.Builder status = StatusReply.newBuilder().setLeader("n1").setAnsweredBy("n1");
         int majority = voters / 2 + 1;
         status.getQuorumBuilder()
@@ -120,13 +120,13 @@ class UnreachableMemberFindingsTest {
         return status;
     }
 
-    private static List<Finding> errors(StatusReply.Builder status) {
+    private static List<Finding> findErrors(StatusReply.Builder status) {
         Findings findings = new Findings();
-        UnreachableMemberFindings silent = new UnreachableMemberFindings(status.build());
-        ClusterCheck.run(status.build(), silent, findings);
-        silent.report(findings);
-        return findings.all().stream()
-                .filter(each -> each.level() == Findings.Level.ERROR)
+        UnreachableMemberFindings unreachable = new UnreachableMemberFindings(status.build());
+        ClusterCheck.run(status.build(), unreachable, findings);
+        unreachable.addFindings(findings);
+        return findings.toList().stream()
+                .filter(each -> each.severity() == Findings.Severity.ERROR)
                 .toList();
     }
 }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 
 /** Goal: {@code health --wait} succeeds on a healthy cluster, regardless of which endpoint it tries first. */
 class HealthCommandTest {
-    private final CompletableFuture<Server> leaving = new CompletableFuture<>();
-    private final Server gone = server((request, observer) -> {
+    private final CompletableFuture<Server> serverToStop = new CompletableFuture<>();
+    private final Server stopping = startServer((request, observer) -> {
         observer.onError(
                 Status.UNAVAILABLE.withDescription("this node is stopping").asRuntimeException());
-        leaving.join().shutdownNow();
+        serverToStop.join().shutdownNow();
     });
-    private final Server healthy = server((request, observer) -> {
+    private final Server healthy = startServer((request, observer) -> {
         observer.onNext(HealthReply.newBuilder()
                 .setIndex(7)
                 .addMembers(HealthReply.Member.newBuilder().setName("n2").setReached(true))
@@ -37,20 +37,20 @@ class HealthCommandTest {
 
     @AfterEach
     void stop() {
-        gone.shutdownNow();
+        stopping.shutdownNow();
         healthy.shutdownNow();
     }
 
     @Test
-    void triesTheNextNodeWhenTheFirstIsDown() {
-        leaving.complete(gone);
+    void triesNextEndpointWhenFirstIsDown() {
+        serverToStop.complete(stopping);
         StringWriter out = new StringWriter();
 
         int code = Cli.run(
                 List.of(
                         "health",
                         "--wait=60s",
-                        "--endpoints=127.0.0.1:" + gone.getPort() + ",127.0.0.1:" + healthy.getPort()),
+                        "--endpoints=127.0.0.1:" + stopping.getPort() + ",127.0.0.1:" + healthy.getPort()),
                 new PrintWriter(out),
                 new PrintWriter(out));
 
@@ -58,13 +58,13 @@ class HealthCommandTest {
         assertThat(out.toString()).contains("n2");
     }
 
-    private static Server server(BiConsumer<HealthRequest, StreamObserver<HealthReply>> response) {
+    private static Server startServer(BiConsumer<HealthRequest, StreamObserver<HealthReply>> handler) {
         try {
             return NettyServerBuilder.forPort(0)
                     .addService(new AdminServiceGrpc.AdminServiceImplBase() {
                         @Override
                         public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-                            response.accept(request, observer);
+                            handler.accept(request, observer);
                         }
                     })
                     .build()

@@ -34,25 +34,25 @@ class TlsCommandsTest {
     private Path directory;
 
     @BeforeEach
-    void createAnCa() {
+    void createCa() {
         directory = temp.resolve("my tls");
-        tls(ExitCode.DONE, "init", "--days=400");
+        runTls(ExitCode.DONE, "init", "--days=400");
     }
 
     @Test
-    void aNodeAcceptsItsFilesForAllItsNames() throws Exception {
+    void nodeCertificateIsValidForAllHostNames() throws Exception {
         String longName = "a".repeat(63) + ".example";
-        assertThat(tls(ExitCode.DONE, "node", "host1", "10.0.0.2", "fd00::3", longName, "--san=*.example.net,10.0.0.9"))
+        assertThat(runTls(ExitCode.DONE, "node", "host1", "10.0.0.2", "fd00::3", longName, "--san=*.example.net,10.0.0.9"))
                 .contains("--cluster.tls-dir", "--dir='" + directory + "'");
 
         for (String host : List.of("host1", "10.0.0.2", "fd00::3", longName)) {
-            try (ReloadingTls node = ReloadingTls.open(files(host))) {
+            try (ReloadingTls node = ReloadingTls.open(pemFiles(host))) {
                 assertThat(List.of(host, "quorumgate", "localhost", "127.0.0.1", "::1", "a.example.net", "10.0.0.9"))
-                        .allMatch(node::isFor);
-                assertThat(node.isFor("host2")).isFalse();
+                        .allMatch(node::isValidForHost);
+                assertThat(node.isValidForHost("host2")).isFalse();
             }
         }
-        for (Path key : List.of(directory.resolve("ca.key"), files("host1").key())) {
+        for (Path key : List.of(directory.resolve("ca.key"), pemFiles("host1").key())) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
                     .isEqualTo("rw-------");
         }
@@ -61,58 +61,58 @@ class TlsCommandsTest {
     }
 
     @Test
-    void anOperatorIsNoMember() throws Exception {
-        tls(ExitCode.DONE, "node", "host1");
-        tls(ExitCode.DONE, "operator", "alice", "bob@example.org", "on_call");
-        X509Certificate[] alice = {certificate("alice")};
+    void operatorCertificateCannotAuthenticateMember() throws Exception {
+        runTls(ExitCode.DONE, "node", "host1");
+        runTls(ExitCode.DONE, "operator", "alice", "bob@example.org", "on_call");
+        X509Certificate[] alice = {readCertificate("alice")};
 
-        try (ReloadingTls node = ReloadingTls.open(files("host1"))) {
-            PeerTrustManager members = node.managers().trust();
-            members.withOperators().checkClientTrusted(alice, "EC");
+        try (ReloadingTls node = ReloadingTls.open(pemFiles("host1"))) {
+            PeerTrustManager members = node.mutualTls().trustManager();
+            members.withOperatorsAllowed().checkClientTrusted(alice, "EC");
             assertThatThrownBy(() -> members.checkClientTrusted(alice, "EC")).hasMessageContaining("serverAuth");
         }
-        assertThatThrownBy(() -> ReloadingTls.open(files("alice"))).hasMessageContaining("quorumgate tls node");
-        assertThat(tls(ExitCode.REFUSED, "node", "alice")).contains("belongs to the operator");
+        assertThatThrownBy(() -> ReloadingTls.open(pemFiles("alice"))).hasMessageContaining("quorumgate tls node");
+        assertThat(runTls(ExitCode.REFUSED, "node", "alice")).contains("belongs to the operator");
     }
 
     @Test
-    void aRepeatedCommandOnlyAddsNames() throws Exception {
-        tls(ExitCode.DONE, "node", "host1", "--san=first");
-        X509Certificate before = certificate("host1");
+    void repeatedCommandRenewsCertificateOnlyForNewSans() throws Exception {
+        runTls(ExitCode.DONE, "node", "host1", "--san=first");
+        X509Certificate before = readCertificate("host1");
 
-        assertThat(tls(ExitCode.DONE, "init")).contains("unchanged");
-        assertThat(tls(ExitCode.DONE, "node", "host1")).contains("unchanged");
-        assertThat(certificate("host1")).isEqualTo(before);
-        assertThat(tls(ExitCode.DONE, "node", "host1", "--san=second")).contains("renewed", "first", "second");
-        assertThat(certificate("host1").getPublicKey()).isEqualTo(before.getPublicKey());
+        assertThat(runTls(ExitCode.DONE, "init")).contains("unchanged");
+        assertThat(runTls(ExitCode.DONE, "node", "host1")).contains("unchanged");
+        assertThat(readCertificate("host1")).isEqualTo(before);
+        assertThat(runTls(ExitCode.DONE, "node", "host1", "--san=second")).contains("renewed", "first", "second");
+        assertThat(readCertificate("host1").getPublicKey()).isEqualTo(before.getPublicKey());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ca.crt", "ca.key"})
-    void halfOfAnAuthorityIsNotOverwritten(String lost) throws Exception {
-        Files.delete(directory.resolve(lost));
+    void initDoesNotOverwriteIncompleteCa(String missingFile) throws Exception {
+        Files.delete(directory.resolve(missingFile));
 
-        assertThat(tls(ExitCode.REFUSED, "init")).contains(lost + "' does not exist");
-        assertThat(directory.resolve(lost)).doesNotExist();
+        assertThat(runTls(ExitCode.REFUSED, "init")).contains(missingFile + "' does not exist");
+        assertThat(directory.resolve(missingFile)).doesNotExist();
     }
 
     @Test
-    void aNodeAcceptsEveryMixOfOldAndRenewedFiles() throws Exception {
-        tls(ExitCode.DONE, "node", "host1", "--days=5");
-        PemFiles renewed = files("host1");
-        PemFiles old = PemFiles.in(temp);
+    void nodeAcceptsAnyMixOfOldAndRenewedFiles() throws Exception {
+        runTls(ExitCode.DONE, "node", "host1", "--days=5");
+        PemFiles renewed = pemFiles("host1");
+        PemFiles old = PemFiles.inDirectory(temp);
         Files.copy(renewed.caCerts(), old.caCerts());
         Files.copy(renewed.certificate(), old.certificate());
         Files.move(renewed.key(), old.key());
-        assertThat(tls(ExitCode.DONE, "list", "-o", "json")).contains("\"expiring\"", "tls renew");
+        assertThat(runTls(ExitCode.DONE, "list", "-o", "json")).contains("\"expiring\"", "tls renew");
 
-        assertThat(tls(ExitCode.DONE, "renew", "--authority", "--days=1000")).contains("in 3649d", "in 999d");
+        assertThat(runTls(ExitCode.DONE, "renew", "--authority", "--days=1000")).contains("in 3649d", "in 999d");
 
-        for (PemFiles one : List.of(old, renewed)) {
-            for (PemFiles other : List.of(old, renewed)) {
+        for (PemFiles certificateFiles : List.of(old, renewed)) {
+            for (PemFiles caFiles : List.of(old, renewed)) {
                 try (ReloadingTls node =
-                        ReloadingTls.open(new PemFiles(one.certificate(), old.key(), other.caCerts()))) {
-                    assertThat(node.isFor("host1")).isTrue();
+                        ReloadingTls.open(new PemFiles(certificateFiles.certificate(), old.key(), caFiles.caCerts()))) {
+                    assertThat(node.isValidForHost("host1")).isTrue();
                 }
             }
         }
@@ -120,35 +120,35 @@ class TlsCommandsTest {
     }
 
     @Test
-    void renewsOnlyTheNamedCertificates() throws Exception {
-        tls(ExitCode.DONE, "operator", "alice", "bob", "--days=5");
-        X509Certificate bob = certificate("bob");
+    void renewsOnlyNamedCertificates() throws Exception {
+        runTls(ExitCode.DONE, "operator", "alice", "bob", "--days=5");
+        X509Certificate bob = readCertificate("bob");
 
-        assertThat(tls(ExitCode.NOT_FOUND, "renew", "bob", "carol")).contains("'carol'", "alice, bob");
-        assertThat(tls(ExitCode.DONE, "renew", "alice")).contains("operator", "in 364d");
-        assertThat(certificate("bob")).isEqualTo(bob);
+        assertThat(runTls(ExitCode.NOT_FOUND, "renew", "bob", "carol")).contains("'carol'", "alice, bob");
+        assertThat(runTls(ExitCode.DONE, "renew", "alice")).contains("operator", "in 364d");
+        assertThat(readCertificate("bob")).isEqualTo(bob);
     }
 
     @Test
-    void noCertificateOutlastsItsAuthority() throws Exception {
-        assertThat(tls(ExitCode.DONE, "node", "host1", "--days=500")).contains("in 399d", "renew --authority");
+    void certificateExpiresNoLaterThanCa() throws Exception {
+        assertThat(runTls(ExitCode.DONE, "node", "host1", "--days=500")).contains("in 399d", "renew --authority");
 
         directory = temp.resolve("expired");
         CertificateAuthority.create(directory, Instant.now().minusSeconds(60));
-        assertThat(tls(ExitCode.REFUSED, "node", "host1")).contains("the CA expired");
-        tls(ExitCode.DONE, "renew", "--authority");
-        assertThat(tls(ExitCode.DONE, "node", "host1")).contains("in 364d");
+        assertThat(runTls(ExitCode.REFUSED, "node", "host1")).contains("the CA expired");
+        runTls(ExitCode.DONE, "renew", "--authority");
+        assertThat(runTls(ExitCode.DONE, "node", "host1")).contains("in 364d");
     }
 
     @Test
-    void anAuthorityFromOpensslTakesOverACertificateOnlyOnRequest() throws Exception {
-        tls(ExitCode.DONE, "node", "host1");
+    void externalCaReissuesCertificateOnlyOnExplicitRequest() throws Exception {
+        runTls(ExitCode.DONE, "node", "host1");
         Files.delete(directory.resolve("ca.key"));
-        new TestCa(directory).sign(1, "unused");
+        new TestCa(directory).issueCertificates(1, "unused");
 
-        assertThat(tls(ExitCode.REFUSED, "renew")).contains("another CA");
-        assertThat(tls(ExitCode.DONE, "node", "host1")).contains("renewed");
-        ReloadingTls.open(files("host1")).close();
+        assertThat(runTls(ExitCode.REFUSED, "renew")).contains("another CA");
+        assertThat(runTls(ExitCode.DONE, "node", "host1")).contains("renewed");
+        ReloadingTls.open(pemFiles("host1")).close();
     }
 
     @ParameterizedTest
@@ -170,39 +170,39 @@ class TlsCommandsTest {
                 "*.a",
                 "::1%/../x"
             })
-    void aBadNameWritesNothing(String name) {
-        tls(ExitCode.USAGE, "node", "good", name);
-        tls(ExitCode.USAGE, "operator", "good", name);
-        tls(ExitCode.NOT_FOUND, "renew", name);
+    void rejectsInvalidNameWithoutWritingFiles(String name) {
+        runTls(ExitCode.USAGE, "node", "good", name);
+        runTls(ExitCode.USAGE, "operator", "good", name);
+        runTls(ExitCode.NOT_FOUND, "renew", name);
 
         assertThat(temp.toFile().list()).containsExactly("my tls");
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("ca.crt", "ca.key");
     }
 
     @Test
-    void namesTheCauseOfAMistake() {
-        assertThat(tls(ExitCode.USAGE, "node", "10.0.0.256")).contains("IP address");
-        assertThat(tls(ExitCode.USAGE, "node", "host1", "--days=0")).contains("--days");
+    void explainsInvalidArgumentsAndDirectory() {
+        assertThat(runTls(ExitCode.USAGE, "node", "10.0.0.256")).contains("IP address");
+        assertThat(runTls(ExitCode.USAGE, "node", "host1", "--days=0")).contains("--days");
         directory = directory.resolve("ca.crt");
-        assertThat(tls(ExitCode.NOT_FOUND, "node", "host1")).contains("quorumgate tls init");
-        assertThat(tls(ExitCode.FAILED, "init")).contains("is not a directory");
+        assertThat(runTls(ExitCode.NOT_FOUND, "node", "host1")).contains("quorumgate tls init");
+        assertThat(runTls(ExitCode.FAILED, "init")).contains("is not a directory");
     }
 
-    private PemFiles files(String name) {
-        return PemFiles.in(directory.resolve(name));
+    private PemFiles pemFiles(String name) {
+        return PemFiles.inDirectory(directory.resolve(name));
     }
 
-    private X509Certificate certificate(String name) throws IOException {
-        return SubjectDirectory.in(directory, name).certificate();
+    private X509Certificate readCertificate(String name) throws IOException {
+        return SubjectDirectory.of(directory, name).readCertificate();
     }
 
-    private String tls(ExitCode expected, String... words) {
+    private String runTls(ExitCode expected, String... tlsArguments) {
         List<String> arguments = new ArrayList<>(List.of("tls"));
-        arguments.addAll(List.of(words));
+        arguments.addAll(List.of(tlsArguments));
         arguments.add("--dir=" + directory);
-        StringWriter text = new StringWriter();
-        int code = Cli.run(arguments, new PrintWriter(text), new PrintWriter(text));
-        assertThat(code).as("%s", text).isEqualTo(expected.number());
-        return text.toString();
+        StringWriter output = new StringWriter();
+        int code = Cli.run(arguments, new PrintWriter(output), new PrintWriter(output));
+        assertThat(code).as("%s", output).isEqualTo(expected.number());
+        return output.toString();
     }
 }

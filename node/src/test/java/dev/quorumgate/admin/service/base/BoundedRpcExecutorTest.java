@@ -31,11 +31,11 @@ import org.junit.jupiter.api.Test;
 class BoundedRpcExecutorTest {
     private static final int LONG_CALLS = 4;
 
-    private final BoundedRpcExecutor budget = new BoundedRpcExecutor(new GrpcErrors(() -> "c1"));
-    private final CountDownLatch end = new CountDownLatch(1);
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final AtomicInteger answered = new AtomicInteger();
-    private BoundedRpcExecutor.Work<StatusReply> status = timeout -> StatusReply.getDefaultInstance();
+    private final BoundedRpcExecutor executor = new BoundedRpcExecutor(new GrpcErrors(() -> "c1"));
+    private final CountDownLatch release = new CountDownLatch(1);
+    private final AtomicInteger startedCalls = new AtomicInteger();
+    private final AtomicInteger completedCalls = new AtomicInteger();
+    private BoundedRpcExecutor.UnaryHandler<StatusReply> status = timeout -> StatusReply.getDefaultInstance();
     private Server server;
     private ManagedChannel channel;
 
@@ -46,15 +46,15 @@ class BoundedRpcExecutorTest {
                 .addService(new AdminServiceGrpc.AdminServiceImplBase() {
                     @Override
                     public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-                        budget.streamLong(observer, (timeout, out) -> {
-                            underWay.incrementAndGet();
-                            end.await();
+                        executor.runLongStreaming(observer, (timeout, out) -> {
+                            startedCalls.incrementAndGet();
+                            release.await();
                         });
                     }
 
                     @Override
                     public void status(StatusRequest request, StreamObserver<StatusReply> observer) {
-                        budget.answer(observer, timeout -> status.run(timeout));
+                        executor.runUnary(observer, timeout -> status.run(timeout));
                     }
                 })
                 .build()
@@ -66,36 +66,36 @@ class BoundedRpcExecutorTest {
 
     @AfterEach
     void stop() {
-        end.countDown();
-        budget.close();
+        release.countDown();
+        executor.close();
         channel.shutdownNow();
         server.shutdownNow();
     }
 
     @Test
-    void longCallsDoNotBlockOthers() {
+    void longCallsDoNotBlockShortCalls() {
         for (int i = 0; i < 40; i++) {
             saveBackup();
         }
 
-        await().until(() -> underWay.get() == LONG_CALLS && answered.get() == 40 - LONG_CALLS);
-        assertThat(askStatus()).isEqualTo(Status.Code.OK);
-        end.countDown();
-        await().until(() -> answered.get() == 40);
+        await().until(() -> startedCalls.get() == LONG_CALLS && completedCalls.get() == 40 - LONG_CALLS);
+        assertThat(callStatus()).isEqualTo(Status.Code.OK);
+        release.countDown();
+        await().until(() -> completedCalls.get() == 40);
         saveBackup();
-        await().until(() -> underWay.get() == LONG_CALLS + 1);
+        await().until(() -> startedCalls.get() == LONG_CALLS + 1);
     }
 
     @Test
-    void returnsAnError() {
+    void returnsInternalWhenHandlerThrowsError() {
         status = timeout -> {
             throw new NoClassDefFoundError("of a jar that was exchanged while the node runs");
         };
 
-        assertThat(askStatus()).isEqualTo(Status.Code.INTERNAL);
+        assertThat(callStatus()).isEqualTo(Status.Code.INTERNAL);
     }
 
-    private Status.Code askStatus() {
+    private Status.Code callStatus() {
         try {
             AdminServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(30, TimeUnit.SECONDS)
@@ -115,12 +115,12 @@ class BoundedRpcExecutorTest {
 
                     @Override
                     public void onError(Throwable failure) {
-                        answered.incrementAndGet();
+                        completedCalls.incrementAndGet();
                     }
 
                     @Override
                     public void onCompleted() {
-                        answered.incrementAndGet();
+                        completedCalls.incrementAndGet();
                     }
                 });
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JoinCommandLineTest {
     @Test
-    void aNewNodeGetsTheFlagsOfTheLeaderExceptItsIdentityAndData() throws InvalidConfigException {
-        assertThat(command("h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
+    void newNodeInheritsLeaderFlagsExceptIdentityAndDataPaths() throws InvalidConfigException {
+        assertThat(buildJoinCommand("h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
                 .isEqualTo("quorumgate serve --cluster.node-id=n4 --cluster.join=h1:2"
                         + " --cluster.advertise-address=h4:7 --admin.advertise-address=h4:8"
                         + " '--web.config.file=/etc/my web.yml' --limit.groups=5 --storage.path=EMPTY_FOLDER");
@@ -33,15 +33,15 @@ class JoinCommandLineTest {
             h4 | --web.external-url=https://h1/pg         | --web.external-url=https://h4/pg
             h4 | --web.external-url=https://u:p@balancer/ | --web.external-url=https://balancer/
             """)
-    void theHttpAddressesFitTheNewNode(String host, String given, String expected) throws InvalidConfigException {
-        assertThat(command(host, given)).contains(" " + expected + " ");
+    void rewritesHttpAddressesForNewNode(String host, String leaderFlag, String expected) throws InvalidConfigException {
+        assertThat(buildJoinCommand(host, leaderFlag)).contains(" " + expected + " ");
     }
 
-    private static String command(String host, String... flags) throws InvalidConfigException {
+    private static String buildJoinCommand(String host, String... flags) throws InvalidConfigException {
         List<String> identity = List.of("--cluster.node-id=n1", "--cluster.initial-members=n1=h1:1:2,n2=h2:1:2");
         NodeConfig leader = NodeConfigReader.read(
                 Stream.concat(identity.stream(), Stream.of(flags)).toList(), Map.of("QUORUMGATE_LIMIT_GROUPS", "5"));
-        return new JoinCommandLine(leader.cluster().self(), leader.shownFlags().ofNewNodes())
-                .of(new Member("n4", host, 7, 8), "--cluster.join=h1:2");
+        return new JoinCommandLine(leader.cluster().self(), leader.displayFlags().flagsForNewMember())
+                .build(new Member("n4", host, 7, 8), "--cluster.join=h1:2");
     }
 }

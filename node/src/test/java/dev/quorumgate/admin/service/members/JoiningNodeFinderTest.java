@@ -23,22 +23,22 @@ class JoiningNodeFinderTest {
             .setAdminAddress("h4:9192")
             .build();
 
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
     @AfterEach
-    void stopClock() {
-        clock.shutdownNow();
+    void stopScheduler() {
+        scheduler.shutdownNow();
     }
 
     @Test
-    void stopsWaitingWhenTheCallerDisconnects() {
-        JoinCommandLine start = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
-        JoiningNodeFinder newNodes = new JoiningNodeFinder(new UnchangingMembership(), start, node -> "");
-        Context.CancellableContext call = Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock);
+    void stopsWaitingWhenCallerDisconnects() {
+        JoinCommandLine joinCommand = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
+        JoiningNodeFinder finder = new JoiningNodeFinder(new UnchangingMembership(), joinCommand, node -> "");
+        Context.CancellableContext call = Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler);
         call.cancel(null);
 
         assertThatThrownBy(() -> call.call(
-                        () -> newNodes.await(N4, TimeUnit.HOURS.toMillis(1), CallDeadline.ofCall(), List.of())))
+                        () -> finder.awaitNode(N4, TimeUnit.HOURS.toMillis(1), CallDeadline.ofCurrentCall(), List.of())))
                 .isInstanceOf(CancellationException.class)
                 .hasMessageContaining("nothing was changed");
     }

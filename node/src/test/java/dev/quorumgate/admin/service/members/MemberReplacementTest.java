@@ -22,40 +22,40 @@ class MemberReplacementTest {
     private static final Member N5 = member("n5~00000005");
     private static final Member NEW_N2 = member("n2~00000002");
 
-    private static final ClusterConfiguration THREE =
+    private static final ClusterConfiguration THREE_VOTERS =
             new ClusterConfiguration(7, List.of(member("n1"), N2, member("n3")), List.of());
 
     @Test
-    void asksAWorkingMemberLast() {
-        assertThat(steps(THREE, N2, N5, true, id -> true))
+    void removesHealthyMemberAfterPromotingReplacement() {
+        assertThat(replacementSteps(THREE_VOTERS, N2, N5, true, id -> true))
                 .containsExactly("n1 n2 n3 | n5", "n1 n2 n3 n5 |", "n1 n3 n5 |");
     }
 
     @Test
-    void removesALostMemberBeforeTheNewOneGetsAVote() {
-        assertThat(steps(THREE, N2, N5, true, without("n2")))
+    void removesLostMemberBeforePromotingReplacement() {
+        assertThat(replacementSteps(THREE_VOTERS, N2, N5, true, healthyExcept("n2")))
                 .containsExactly("n1 n2 n3 | n5", "n1 n3 | n5", "n1 n3 n5 |");
     }
 
     @Test
-    void removesTheOlderOfTwoMembersWithOneName() {
-        for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
-            assertThat(steps(THREE, N2, NEW_N2, true, healthy)).containsExactly("n1 n3 |", "n1 n2 n3 |");
+    void removesOldMemberFirstIfReplacementHasSameName() {
+        for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, healthyExcept("n2"))) {
+            assertThat(replacementSteps(THREE_VOTERS, N2, NEW_N2, true, healthy)).containsExactly("n1 n3 |", "n1 n2 n3 |");
         }
     }
 
     @Test
-    void replacesANonVotingMemberInOneStep() {
-        ClusterConfiguration four = THREE.adding(N4);
+    void replacesNonVoterInOneStep() {
+        ClusterConfiguration withNonVoter = THREE_VOTERS.withNonVoter(N4);
 
-        assertThat(steps(four, N4, N5, false, id -> true)).containsExactly("n1 n2 n3 | n5");
+        assertThat(replacementSteps(withNonVoter, N4, N5, false, id -> true)).containsExactly("n1 n2 n3 | n5");
     }
 
     @Test
-    void aSingleMemberCanBeReplaced() {
-        ClusterConfiguration one = new ClusterConfiguration(7, List.of(N2), List.of());
+    void replacesSoleMember() {
+        ClusterConfiguration singleVoter = new ClusterConfiguration(7, List.of(N2), List.of());
 
-        assertThat(steps(one, N2, N5, true, id -> true)).containsExactly("n2 | n5", "n2 n5 |", "n5 |");
+        assertThat(replacementSteps(singleVoter, N2, N5, true, id -> true)).containsExactly("n2 | n5", "n2 n5 |", "n5 |");
     }
 
     /**
@@ -63,46 +63,46 @@ class MemberReplacementTest {
      */
     @Test
     void canResumeAfterEachStep() {
-        for (Member coming : List.of(N5, NEW_N2)) {
-            for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, without("n2"))) {
-                ClusterConfiguration now = THREE;
-                ClusterConfiguration target = new MemberReplacement(Optional.of(N2), coming, true).target(now);
-                for (int i = 0; i < 3 && !now.equals(target); i++) {
-                    Optional<Member> leaving = Optional.of(N2).filter(now.all()::contains);
-                    MemberReplacement takenUp = new MemberReplacement(leaving, coming, true);
-                    assertThat(takenUp.target(now)).isEqualTo(target);
-                    now = takenUp.next(now, healthy).orElseThrow();
+        for (Member joining : List.of(N5, NEW_N2)) {
+            for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, healthyExcept("n2"))) {
+                ClusterConfiguration current = THREE_VOTERS;
+                ClusterConfiguration target = new MemberReplacement(Optional.of(N2), joining, true).finalConfiguration(current);
+                for (int i = 0; i < 3 && !current.equals(target); i++) {
+                    Optional<Member> leaving = Optional.of(N2).filter(current.allMembers()::contains);
+                    MemberReplacement resumed = new MemberReplacement(leaving, joining, true);
+                    assertThat(resumed.finalConfiguration(current)).isEqualTo(target);
+                    current = resumed.nextConfiguration(current, healthy).orElseThrow();
                 }
-                assertThat(now).isEqualTo(target);
+                assertThat(current).isEqualTo(target);
             }
         }
     }
 
-    private static List<String> steps(
-            ClusterConfiguration from, Member leaving, Member coming, boolean votes, Predicate<NodeId> isHealthy) {
-        MemberReplacement replacement = new MemberReplacement(Optional.of(leaving), coming, votes);
+    private static List<String> replacementSteps(
+            ClusterConfiguration from, Member leaving, Member joining, boolean isVoter, Predicate<NodeId> isHealthy) {
+        MemberReplacement replacement = new MemberReplacement(Optional.of(leaving), joining, isVoter);
         List<String> steps = new ArrayList<>();
-        ClusterConfiguration now = from;
+        ClusterConfiguration current = from;
         while (true) {
-            Optional<ClusterConfiguration> next = replacement.next(now, isHealthy);
+            Optional<ClusterConfiguration> next = replacement.nextConfiguration(current, isHealthy);
             if (next.isEmpty()) {
-                assertThat(now).isEqualTo(replacement.target(from));
+                assertThat(current).isEqualTo(replacement.finalConfiguration(from));
                 return steps;
             }
-            assertThat(now.votersThatDiffer(next.get())).isLessThanOrEqualTo(1);
-            assertThat(next.get().all().stream().map(Member::name)).doesNotHaveDuplicates();
-            now = next.get();
-            steps.add(names(now.voters()) + " |" + (now.nonVoters().isEmpty() ? "" : " " + names(now.nonVoters())));
+            assertThat(current.countChangedVoters(next.get())).isLessThanOrEqualTo(1);
+            assertThat(next.get().allMembers().stream().map(Member::name)).doesNotHaveDuplicates();
+            current = next.get();
+            steps.add(joinNames(current.voters()) + " |" + (current.nonVoters().isEmpty() ? "" : " " + joinNames(current.nonVoters())));
         }
     }
 
-    private static String names(List<Member> members) {
+    private static String joinNames(List<Member> members) {
         return String.join(" ", members.stream().map(Member::name).toList());
     }
 
-    private static Predicate<NodeId> without(String... names) {
-        Set<NodeId> gone = Set.copyOf(Stream.of(names).map(NodeId::of).toList());
-        return id -> !gone.contains(id);
+    private static Predicate<NodeId> healthyExcept(String... names) {
+        Set<NodeId> unhealthy = Set.copyOf(Stream.of(names).map(NodeId::of).toList());
+        return id -> !unhealthy.contains(id);
     }
 
     private static Member member(String id) {

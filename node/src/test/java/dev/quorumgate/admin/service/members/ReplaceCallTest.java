@@ -9,7 +9,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.cluster.model.GroupDigest;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
-import dev.quorumgate.cluster.model.RefusedException;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
@@ -31,49 +31,49 @@ import org.junit.jupiter.api.Test;
 class ReplaceCallTest {
     private final FakeCluster cluster = new FakeCluster();
     private final UnchangingMembership membership = new UnchangingMembership();
-    private final Responses responses = new Responses();
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final RecordingObserver responses = new RecordingObserver();
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
     @AfterEach
-    void stopClock() {
-        clock.shutdownNow();
+    void stopScheduler() {
+        scheduler.shutdownNow();
     }
 
     @Test
-    void keepsAVoterThatIsNeededWhileAnotherMayStop() {
-        hasMembers("n1", "n2", "n3");
-        assertThat(cluster.permissionOf("n3").claim().grant()).isTrue();
+    void rejectsReplacingNeededVoterWhileAnotherVoterMayStop() {
+        addVoters("n1", "n2", "n3");
+        assertThat(cluster.stopPermissionOf("n3").claim().grant()).isTrue();
 
         assertThatThrownBy(() -> replace("n2", address("n2", "127.0.0.1:1", "127.0.0.1:2")))
                 .hasMessageStartingWith("n3 may stop at any moment")
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        refused -> assertThat(refused.instead()).endsWith("quorumgate undrain n3"));
+                        UnsafeOperationException.class,
+                        refused -> assertThat(refused.suggestedAlternative()).endsWith("quorumgate undrain n3"));
     }
 
     @Test
-    void refusesToReplaceAVoterWithAnotherVoter() {
-        hasMembers("n1", "n2", "n3", "n4", "n5");
+    void rejectsReplacingVoterWithExistingVoter() {
+        addVoters("n1", "n2", "n3", "n4", "n5");
 
         assertThatThrownBy(() -> replace("n2", address("n5", "n5:1", "n5:2")))
-                .isInstanceOf(RefusedException.class)
+                .isInstanceOf(UnsafeOperationException.class)
                 .hasMessage("n5 is already a member, so it cannot replace n2")
                 .satisfies(failure ->
-                        assertThat(((RefusedException) failure).instead()).endsWith("quorumgate member remove n2"));
+                        assertThat(((UnsafeOperationException) failure).suggestedAlternative()).endsWith("quorumgate member remove n2"));
     }
 
     @Test
-    void keepsTheOldMemberOfTheSameNameWhenTheNewOneCannotBeReached() throws Exception {
-        hasMembers("n1", "n2", "n3");
-        String closed;
+    void keepsOldMemberIfSameNameReplacementIsUnreachable() throws Exception {
+        addVoters("n1", "n2", "n3");
+        String closedAddress;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closed = "127.0.0.1:" + socket.getLocalPort();
+            closedAddress = "127.0.0.1:" + socket.getLocalPort();
         }
-        membership.waits(new Member(NodeId.of("n2~00000002"), closed, closed));
+        membership.addJoiningNode(new Member(NodeId.of("n2~00000002"), closedAddress, closedAddress));
 
-        assertThatThrownBy(() -> replace("n2", address("n2", closed, closed)))
+        assertThatThrownBy(() -> replace("n2", address("n2", closedAddress, closedAddress)))
                 .isInstanceOf(MemberUnreachableException.class)
-                .hasMessageStartingWith("the leader cannot reach n2 at " + closed)
+                .hasMessageStartingWith("the leader cannot reach n2 at " + closedAddress)
                 .hasMessageEndingWith("nothing was changed");
     }
 
@@ -82,33 +82,33 @@ class ReplaceCallTest {
      * member.
      */
     @Test
-    void reportsThatTheNewMemberHasNoVote() throws Exception {
-        hasMembers("n1", "n3", "n4");
+    void retryReportsThatNewMemberIsStillNonVoter() throws Exception {
+        addVoters("n1", "n3", "n4");
         cluster.nonVoters.add("n5");
 
         replace("n2", address("n5", "n5:1", "n5:2"));
 
-        assertThat(responses.taken).singleElement().satisfies(response -> {
+        assertThat(responses.received).singleElement().satisfies(response -> {
             assertThat(response.getNothingToDo()).isTrue();
             assertThat(response.getNote()).isEqualTo("n5 is a non-voter; to promote it: quorumgate member promote n5");
         });
     }
 
-    private void hasMembers(String... names) {
+    private void addVoters(String... names) {
         for (String name : names) {
-            cluster.held.put(name, List.<GroupDigest>of());
+            cluster.digestsByVoter.put(name, List.<GroupDigest>of());
         }
     }
 
-    private void replace(String leaving, MemberAddress coming) throws Exception {
+    private void replace(String leaving, MemberAddress joining) throws Exception {
         ReplaceMemberRequest request = ReplaceMemberRequest.newBuilder()
                 .setLeaving(leaving)
-                .setComing(coming)
+                .setComing(joining)
                 .build();
-        JoinCommandLine start = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
-        ReplaceCall call = new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, start, node -> ""));
-        Context.current().withDeadlineAfter(1, TimeUnit.HOURS, clock).call(() -> {
-            call.replace(request, CallDeadline.ofCall(), new FlowControlledStream<>(responses));
+        JoinCommandLine joinCommand = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
+        ReplaceCall call = new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, joinCommand, node -> ""));
+        Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler).call(() -> {
+            call.replace(request, CallDeadline.ofCurrentCall(), new FlowControlledStream<>(responses));
             return null;
         });
     }
@@ -121,12 +121,12 @@ class ReplaceCallTest {
                 .build();
     }
 
-    private static final class Responses extends ServerCallStreamObserver<MemberProgress> {
-        private final List<MemberProgress> taken = new ArrayList<>();
+    private static final class RecordingObserver extends ServerCallStreamObserver<MemberProgress> {
+        private final List<MemberProgress> received = new ArrayList<>();
 
         @Override
         public void onNext(MemberProgress response) {
-            taken.add(response);
+            received.add(response);
         }
 
         @Override

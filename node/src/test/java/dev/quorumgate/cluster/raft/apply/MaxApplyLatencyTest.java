@@ -8,25 +8,25 @@ import org.junit.jupiter.api.Test;
 
 class MaxApplyLatencyTest {
     private final AtomicLong clock = new AtomicLong();
-    private final MaxApplyLatency longest = new MaxApplyLatency(clock::get);
+    private final MaxApplyLatency maxLatency = new MaxApplyLatency(clock::get);
 
     @Test
-    void showsTheLongestEntryOfTheLastFiveMinutes() {
-        apply(Duration.ofMillis(20));
-        apply(Duration.ofMillis(90));
+    void reportsMaximumLatencyOfLastFiveMinutes() {
+        recordLatency(Duration.ofMillis(20));
+        recordLatency(Duration.ofMillis(90));
         clock.addAndGet(Duration.ofMinutes(4).toNanos());
-        apply(Duration.ofMillis(30));
-        apply(Duration.ofMillis(1));
-        assertThat(longest.get()).isEqualTo(Duration.ofMillis(90));
+        recordLatency(Duration.ofMillis(30));
+        recordLatency(Duration.ofMillis(1));
+        assertThat(maxLatency.get()).isEqualTo(Duration.ofMillis(90));
 
         clock.addAndGet(Duration.ofMinutes(2).toNanos());
-        assertThat(longest.get()).isEqualTo(Duration.ofMillis(30));
+        assertThat(maxLatency.get()).isEqualTo(Duration.ofMillis(30));
 
         clock.addAndGet(MaxApplyLatency.WINDOW.toNanos());
-        assertThat(longest.get()).isZero();
+        assertThat(maxLatency.get()).isZero();
     }
 
-    private void apply(Duration time) {
-        longest.ended(clock.getAndAdd(time.toNanos()));
+    private void recordLatency(Duration latency) {
+        maxLatency.recordApply(clock.getAndAdd(latency.toNanos()));
     }
 }

@@ -38,171 +38,171 @@ class LogCheckTest {
     @TempDir
     Path storage;
 
-    private Path current;
-    private Path open;
+    private Path logDirectory;
+    private Path openSegment;
 
     /** The start offset of each entry in the open segment, followed by the end offset of the last entry. */
-    private final List<Integer> borders = new ArrayList<>();
+    private final List<Integer> entryOffsets = new ArrayList<>();
 
     @BeforeEach
     void writeLog() throws IOException {
-        current =
+        logDirectory =
                 Files.createDirectories(storage.resolve("raft").resolve(CLUSTER).resolve("current"));
-        write("log_0-4", 0, 5, 100);
-        write("log_5-9", 5, 5, 100);
-        open = write("log_inprogress_10", 10, 6, 700);
-        byte[] bytes = Files.readAllBytes(open);
-        Files.write(open, Arrays.copyOf(bytes, SEGMENT_BYTES)); // closing had truncated the file
+        writeSegment("log_0-4", 0, 5, 100);
+        writeSegment("log_5-9", 5, 5, 100);
+        openSegment = writeSegment("log_inprogress_10", 10, 6, 700);
+        byte[] bytes = Files.readAllBytes(openSegment);
+        Files.write(openSegment, Arrays.copyOf(bytes, SEGMENT_BYTES)); // closing had truncated the file
     }
 
     @Test
     void doesNotChangeAnIntactLog() throws Exception {
-        assertAccepted(Files.readAllBytes(open));
+        assertAccepted(Files.readAllBytes(openSegment));
     }
 
     /** Flips every bit of the entry lengths and checksums, and a sample of the payload bits. */
     @Test
-    void refusesFlippedBitsInTheOpenSegment() throws Exception {
-        byte[] intact = Files.readAllBytes(open);
-        for (int bit = 0; bit < borders.get(borders.size() - 1) * Byte.SIZE; bit += isAtBorder(bit) ? 1 : STEP) {
-            assertRefused(flipped(intact, bit), "log segment '" + open + "' is damaged at byte ");
+    void rejectsFlippedBitsInOpenSegment() throws Exception {
+        byte[] intact = Files.readAllBytes(openSegment);
+        for (int bit = 0; bit < entryOffsets.get(entryOffsets.size() - 1) * Byte.SIZE; bit += isNearEntryBoundary(bit) ? 1 : STEP) {
+            assertRejected(flipBit(intact, bit), "log segment '" + openSegment + "' is damaged at byte ");
         }
     }
 
-    private boolean isAtBorder(int bit) {
-        return borders.stream().anyMatch(border -> Math.abs(border - bit / Byte.SIZE) <= SegmentBytes.CHECKSUM_BYTES);
+    private boolean isNearEntryBoundary(int bit) {
+        return entryOffsets.stream().anyMatch(offset -> Math.abs(offset - bit / Byte.SIZE) <= LogSegmentBuffer.CHECKSUM_BYTES);
     }
 
-    private static byte[] flipped(byte[] intact, int bit) {
-        byte[] damaged = intact.clone();
-        damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-        return damaged;
+    private static byte[] flipBit(byte[] intact, int bit) {
+        byte[] corrupt = intact.clone();
+        corrupt[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+        return corrupt;
     }
 
     @Test
-    void refusesImpossibleLengths() throws Exception {
-        byte[] intact = Files.readAllBytes(open);
+    void rejectsCorruptEntryLengths() throws Exception {
+        byte[] intact = Files.readAllBytes(openSegment);
         Random random = new Random(4);
-        for (int entry = 0; entry < borders.size() - 1; entry++) {
+        for (int entry = 0; entry < entryOffsets.size() - 1; entry++) {
             for (int i = 0; i < 50; i++) {
-                byte[] damaged = intact.clone();
-                ByteBuffer.wrap(damaged).putShort(borders.get(entry), (short) random.nextInt());
-                if (!Arrays.equals(damaged, intact)) {
-                    assertRefused(damaged, "is damaged at byte " + borders.get(entry) + ": entry " + (10 + entry));
+                byte[] corrupt = intact.clone();
+                ByteBuffer.wrap(corrupt).putShort(entryOffsets.get(entry), (short) random.nextInt());
+                if (!Arrays.equals(corrupt, intact)) {
+                    assertRejected(corrupt, "is damaged at byte " + entryOffsets.get(entry) + ": entry " + (10 + entry));
                 }
             }
         }
     }
 
     @Test
-    void refusesFlippedBitsInClosedSegments() throws Exception {
-        Path closed = current.resolve("log_5-9");
+    void rejectsFlippedBitsInClosedSegments() throws Exception {
+        Path closed = logDirectory.resolve("log_5-9");
         byte[] intact = Files.readAllBytes(closed);
         for (int bit = 0; bit < intact.length * Byte.SIZE; bit += 7) {
-            Files.write(closed, flipped(intact, bit));
-            assertThatThrownBy(this::check).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
+            Files.write(closed, flipBit(intact, bit));
+            assertThatThrownBy(this::runLogCheck).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
         }
     }
 
     /** Covers every incomplete subset of sectors that the disk may have written before a power failure. */
     @Test
-    void truncatesALastEntryWithMissingSectors() throws Exception {
-        byte[] intact = Files.readAllBytes(open);
-        int begin = borders.get(borders.size() - 2);
-        int end = borders.get(borders.size() - 1);
-        int first = begin / SECTOR;
+    void truncatesLastEntryWithMissingSectors() throws Exception {
+        byte[] intact = Files.readAllBytes(openSegment);
+        int start = entryOffsets.get(entryOffsets.size() - 2);
+        int end = entryOffsets.get(entryOffsets.size() - 1);
+        int first = start / SECTOR;
         int count = (end - 1) / SECTOR - first + 1;
         assertThat(count).isGreaterThan(1);
         for (int written = 0; written < (1 << count) - 1; written++) {
             byte[] torn = intact.clone();
             for (int i = 0; i < count; i++) {
                 if ((written & (1 << i)) == 0) {
-                    int from = Math.max(begin, (first + i) * SECTOR);
+                    int from = Math.max(start, (first + i) * SECTOR);
                     Arrays.fill(torn, from, Math.min(end, (first + i + 1) * SECTOR), (byte) 0);
                 }
             }
-            Files.write(open, torn);
+            Files.write(openSegment, torn);
 
-            check();
+            runLogCheck();
 
-            byte[] left = Files.readAllBytes(open);
-            assertThat(Arrays.copyOf(left, begin)).isEqualTo(Arrays.copyOf(intact, begin));
-            assertThat(Arrays.copyOfRange(left, begin, left.length)).isEqualTo(new byte[left.length - begin]);
+            byte[] remaining = Files.readAllBytes(openSegment);
+            assertThat(Arrays.copyOf(remaining, start)).isEqualTo(Arrays.copyOf(intact, start));
+            assertThat(Arrays.copyOfRange(remaining, start, remaining.length)).isEqualTo(new byte[remaining.length - start]);
         }
     }
 
     @Test
     void truncatesAnIncompleteLastEntry() throws Exception {
-        byte[] intact = Files.readAllBytes(open);
-        int begin = borders.get(borders.size() - 2);
-        for (int length = begin + 1; length < borders.get(borders.size() - 1); length++) {
-            Files.write(open, Arrays.copyOf(intact, length));
+        byte[] intact = Files.readAllBytes(openSegment);
+        int start = entryOffsets.get(entryOffsets.size() - 2);
+        for (int length = start + 1; length < entryOffsets.get(entryOffsets.size() - 1); length++) {
+            Files.write(openSegment, Arrays.copyOf(intact, length));
 
-            check();
+            runLogCheck();
 
-            assertThat(Files.size(open)).isEqualTo(begin);
+            assertThat(Files.size(openSegment)).isEqualTo(start);
         }
     }
 
     /** The corrupt entry may have been acknowledged, because a later entry follows it. */
     @Test
-    void refusesAZeroedSectorBeforeIntactEntries() throws Exception {
-        byte[] damaged = Files.readAllBytes(open);
-        Arrays.fill(damaged, 2 * SECTOR, 3 * SECTOR, (byte) 0);
-        assertRefused(damaged, "is damaged at byte ");
+    void rejectsZeroedSectorBeforeIntactEntries() throws Exception {
+        byte[] corrupt = Files.readAllBytes(openSegment);
+        Arrays.fill(corrupt, 2 * SECTOR, 3 * SECTOR, (byte) 0);
+        assertRejected(corrupt, "is damaged at byte ");
     }
 
     @Test
-    void refusesAClosedSegmentThatEndsBeforeItsLastEntry() throws Exception {
-        Path closed = current.resolve("log_5-9");
+    void rejectsTruncatedClosedSegment() throws Exception {
+        Path closed = logDirectory.resolve("log_5-9");
         byte[] intact = Files.readAllBytes(closed);
         for (int length = 0; length < intact.length; length++) {
             Files.write(closed, Arrays.copyOf(intact, length));
-            assertThatThrownBy(this::check).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
+            assertThatThrownBy(this::runLogCheck).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
         }
         Files.write(closed, new byte[intact.length]);
-        assertThatThrownBy(this::check).hasMessageContaining("it has an invalid segment header");
+        assertThatThrownBy(this::runLogCheck).hasMessageContaining("it has an invalid segment header");
     }
 
     /** Simulates a crash after Ratis truncated a closed segment, but before it renamed the file. */
     @Test
-    void finishesATruncationThatRatisHadBegun() throws Exception {
-        Files.delete(open);
-        Path closed = current.resolve("log_5-9");
-        Path rest = write("log_5-7", 5, 3, 100);
-        byte[] bytes = Files.readAllBytes(rest);
-        Files.delete(rest);
+    void completesInterruptedSegmentTruncation() throws Exception {
+        Files.delete(openSegment);
+        Path closed = logDirectory.resolve("log_5-9");
+        Path truncated = writeSegment("log_5-7", 5, 3, 100);
+        byte[] bytes = Files.readAllBytes(truncated);
+        Files.delete(truncated);
         Files.write(closed, bytes);
 
-        check();
+        runLogCheck();
 
         assertThat(closed).doesNotExist();
-        assertThat(rest).hasBinaryContent(bytes);
+        assertThat(truncated).hasBinaryContent(bytes);
     }
 
     @Test
-    void refusesAGapBetweenSegments() throws Exception {
-        Files.delete(current.resolve("log_5-9"));
-        assertThatThrownBy(this::check)
-                .hasMessageContaining("entry 5 of the log is missing: the next log segment is '" + open + "'")
+    void rejectsGapBetweenSegments() throws Exception {
+        Files.delete(logDirectory.resolve("log_5-9"));
+        assertThatThrownBy(this::runLogCheck)
+                .hasMessageContaining("entry 5 of the log is missing: the next log segment is '" + openSegment + "'")
                 .hasMessageContaining("Nothing was changed")
                 .hasMessageContaining("put an intact copy of the data directory back");
     }
 
     @Test
-    void refusesGapsBetweenEntries() throws Exception {
-        Files.delete(open);
-        write("log_inprogress_10", 11, 1, 10);
-        assertThatThrownBy(this::check).hasMessageContaining("found entry 11 where entry 10 was expected");
+    void rejectsIndexGapOrDecreasingTerm() throws Exception {
+        Files.delete(openSegment);
+        writeSegment("log_inprogress_10", 11, 1, 10);
+        assertThatThrownBy(this::runLogCheck).hasMessageContaining("found entry 11 where entry 10 was expected");
 
-        Files.delete(open);
-        append(open, entry(10, 2, 10));
-        assertThatThrownBy(this::check).hasMessageContaining("entry 10 has term 2, but the previous entry has term 3");
+        Files.delete(openSegment);
+        writeEntries(openSegment, entry(10, 2, 10));
+        assertThatThrownBy(this::runLogCheck).hasMessageContaining("entry 10 has term 2, but the previous entry has term 3");
     }
 
     @Test
     void acceptsANewEmptySegment() throws Exception {
-        byte[] header = Arrays.copyOf(Files.readAllBytes(open), SegmentBytes.headerBytes());
+        byte[] header = Arrays.copyOf(Files.readAllBytes(openSegment), LogSegmentBuffer.headerBytes());
         for (int written : new int[] {0, 3, header.length}) {
             assertAccepted(Arrays.copyOf(Arrays.copyOf(header, written), SEGMENT_BYTES));
         }
@@ -211,8 +211,8 @@ class LogCheckTest {
 
     /** A single-node cluster can only have applied its configuration from its own log, so that entry must exist. */
     @Test
-    void refusesALogThatEndsBeforeTheLastAppliedEntry() throws Exception {
-        RaftConfigurationProto.Builder alone = RaftConfigurationProto.newBuilder()
+    void rejectsLogEndingBeforeAppliedConfiguration() throws Exception {
+        RaftConfigurationProto.Builder singleNode = RaftConfigurationProto.newBuilder()
                 .addPeers(RaftPeer.newBuilder()
                         .setId(SELF.toString())
                         .setAddress("127.0.0.1:1")
@@ -222,72 +222,72 @@ class LogCheckTest {
         LogEntryProto applied = LogEntryProto.newBuilder()
                 .setTerm(3)
                 .setIndex(10)
-                .setConfigurationEntry(alone)
+                .setConfigurationEntry(singleNode)
                 .build();
-        Files.write(current.resolve("raft-meta.conf"), applied.toByteArray());
-        assertAccepted(Files.readAllBytes(open));
+        Files.write(logDirectory.resolve("raft-meta.conf"), applied.toByteArray());
+        assertAccepted(Files.readAllBytes(openSegment));
 
-        assertNoticesThatTheEndIsLost(10);
+        assertDetectsLostTail(10);
     }
 
     @Test
-    void refusesALogThatEndsBeforeTheNotedEntry() throws Exception {
+    void rejectsLogEndingBeforeRecordedAppliedIndex() throws Exception {
         try (AppliedIndexFile applied =
                 new AppliedIndexFile(storage.resolve("raft").resolve(CLUSTER))) {
-            applied.entryApplied(15);
-            applied.entryApplied(11); // replayed after a restart
+            applied.recordApplied(15);
+            applied.recordApplied(11); // replayed after a restart
         }
-        assertAccepted(Files.readAllBytes(open));
+        assertAccepted(Files.readAllBytes(openSegment));
 
-        assertNoticesThatTheEndIsLost(15);
+        assertDetectsLostTail(15);
     }
 
     /** A power failure may leave the applied index file partially written. */
     @Test
-    void ignoresAnIncompleteNote() throws Exception {
-        for (byte[] note : new byte[][] {new byte[0], new byte[7], new byte[16]}) {
-            Files.write(current.resolveSibling("applied"), note);
-            assertAccepted(Files.readAllBytes(open));
+    void ignoresIncompleteAppliedIndexFile() throws Exception {
+        for (byte[] content : new byte[][] {new byte[0], new byte[7], new byte[16]}) {
+            Files.write(logDirectory.resolveSibling("applied"), content);
+            assertAccepted(Files.readAllBytes(openSegment));
         }
     }
 
-    private void assertNoticesThatTheEndIsLost(long applied) throws IOException {
-        String words = "the log ends with entry 9, but this node has applied entry " + applied;
-        assertRefused(new byte[SEGMENT_BYTES], words);
-        assertRefused(new byte[0], words);
-        Files.delete(open);
-        assertThatThrownBy(this::check).hasMessageContaining(words);
+    private void assertDetectsLostTail(long applied) throws IOException {
+        String message = "the log ends with entry 9, but this node has applied entry " + applied;
+        assertRejected(new byte[SEGMENT_BYTES], message);
+        assertRejected(new byte[0], message);
+        Files.delete(openSegment);
+        assertThatThrownBy(this::runLogCheck).hasMessageContaining(message);
     }
 
-    private void check() throws IOException {
+    private void runLogCheck() throws IOException {
         LogCheck.run(storage, CLUSTER, SELF);
     }
 
     private void assertAccepted(byte[] bytes) throws IOException {
-        Files.write(open, bytes);
-        check();
-        assertThat(Files.readAllBytes(open)).isEqualTo(bytes);
+        Files.write(openSegment, bytes);
+        runLogCheck();
+        assertThat(Files.readAllBytes(openSegment)).isEqualTo(bytes);
     }
 
-    private void assertRefused(byte[] bytes, String words) throws IOException {
-        Files.write(open, bytes);
-        assertThatThrownBy(this::check).hasMessageContaining(words);
-        assertThat(Files.readAllBytes(open)).isEqualTo(bytes);
+    private void assertRejected(byte[] bytes, String message) throws IOException {
+        Files.write(openSegment, bytes);
+        assertThatThrownBy(this::runLogCheck).hasMessageContaining(message);
+        assertThat(Files.readAllBytes(openSegment)).isEqualTo(bytes);
     }
 
-    private Path write(String name, long first, int count, int size) throws IOException {
+    private Path writeSegment(String name, long first, int count, int size) throws IOException {
         LogEntryProto[] entries = new LogEntryProto[count];
-        borders.clear();
-        borders.add(SegmentBytes.headerBytes());
+        entryOffsets.clear();
+        entryOffsets.add(LogSegmentBuffer.headerBytes());
         for (int i = 0; i < count; i++) {
             entries[i] = entry(first + i, 3, size + i);
             int length = entries[i].getSerializedSize();
-            borders.add(borders.get(i) + (length < 128 ? 1 : 2) + length + SegmentBytes.CHECKSUM_BYTES);
+            entryOffsets.add(entryOffsets.get(i) + (length < 128 ? 1 : 2) + length + LogSegmentBuffer.CHECKSUM_BYTES);
         }
-        return append(current.resolve(name), entries);
+        return writeEntries(logDirectory.resolve(name), entries);
     }
 
-    private static Path append(Path file, LogEntryProto... entries) throws IOException {
+    private static Path writeEntries(Path file, LogEntryProto... entries) throws IOException {
         try (SegmentedRaftLogOutputStream out = new SegmentedRaftLogOutputStream(
                 file.toFile(), false, SEGMENT_BYTES, SEGMENT_BYTES, ByteBuffer.allocateDirect(SEGMENT_BYTES))) {
             for (LogEntryProto entry : entries) {

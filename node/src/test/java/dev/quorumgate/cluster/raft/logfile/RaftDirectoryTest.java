@@ -33,82 +33,82 @@ class RaftDirectoryTest {
     }
 
     @Test
-    void isCompleteBeforeRatisHasRun() throws IOException {
-        directory.prepare();
+    void preparedDirectoryIsCompleteBeforeRatisStarts() throws IOException {
+        directory.prepareForFirstStartup();
 
-        assertThat(directory.missing(true)).isEmpty();
-        assertThat(OfflineRaftStorage.in(storage, CLUSTER).term()).hasValue(0);
+        assertThat(directory.describeMissingFiles(true)).isEmpty();
+        assertThat(OfflineRaftStorage.of(storage, CLUSTER).readTerm()).hasValue(0);
     }
 
     @Test
     void canBePreparedAgainAfterACrash() throws IOException {
-        directory.prepare();
-        Files.delete(group().resolve("current/raft-meta"));
+        directory.prepareForFirstStartup();
+        Files.delete(raftGroupDirectory().resolve("current/raft-meta"));
 
-        directory.prepare();
+        directory.prepareForFirstStartup();
 
-        assertThat(directory.missing(true)).isEmpty();
+        assertThat(directory.describeMissingFiles(true)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "current", "current/raft-meta"})
     void detectsAMissingVoteFile(String deleted) throws IOException {
-        directory.prepare();
-        WorkingCopy.delete(group().resolve(deleted));
+        directory.prepareForFirstStartup();
+        WorkingCopy.deleteRecursively(raftGroupDirectory().resolve(deleted));
 
-        assertThat(directory.missing(true)).isPresent();
-        assertThat(directory.missing(false)).isPresent();
+        assertThat(directory.describeMissingFiles(true)).isPresent();
+        assertThat(directory.describeMissingFiles(false)).isPresent();
     }
 
     @Test
-    void detectsADamagedVoteFile() throws IOException {
-        directory.prepare();
-        Files.writeString(group().resolve("current/raft-meta"), "term=");
+    void detectsCorruptVoteFile() throws IOException {
+        directory.prepareForFirstStartup();
+        Files.writeString(raftGroupDirectory().resolve("current/raft-meta"), "term=");
 
-        assertThat(directory.missing(true))
+        assertThat(directory.describeMissingFiles(true))
                 .contains("'raft/" + CLUSTER + "/current/raft-meta' with the term and the vote");
     }
 
     @Test
     void detectsAMissingLog() throws IOException {
-        directory.prepare();
-        new AppliedIndexFile(group()).entryApplied(1);
+        directory.prepareForFirstStartup();
+        new AppliedIndexFile(raftGroupDirectory()).recordApplied(1);
 
-        assertThat(directory.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
+        assertThat(directory.describeMissingFiles(true)).contains("'raft/" + CLUSTER + "/current/log_*' with the log");
     }
 
     /** Ratis deletes the local log when it installs a newer snapshot from the leader. */
     @Test
     void allowsAnEmptyLogAfterASnapshotFromTheLeader() throws IOException {
-        directory.prepare();
-        new AppliedIndexFile(group()).entryApplied(1);
-        Path snapshot = Files.createDirectories(group().resolve("sm/snapshot.1_20"));
+        directory.prepareForFirstStartup();
+        new AppliedIndexFile(raftGroupDirectory()).recordApplied(1);
+        Path snapshot = Files.createDirectories(raftGroupDirectory().resolve("sm/snapshot.1_20"));
         Files.createFile(snapshot.resolve("CURRENT"));
-        assertThat(directory.missing(true)).isPresent();
+        assertThat(directory.describeMissingFiles(true)).isPresent();
 
         Files.createFile(snapshot.resolve("CURRENT.md5"));
 
-        assertThat(directory.missing(true)).isEmpty();
+        assertThat(directory.describeMissingFiles(true)).isEmpty();
     }
 
     /** The cluster configuration arrives with the first chunk of a snapshot. */
     @Test
-    void allowsAnInterruptedFirstSnapshot() throws IOException {
-        directory.prepare();
-        Path snapshots = Files.createDirectories(group().resolve("sm"));
+    void allowsEmptyLogAfterInterruptedSnapshotTransfer() throws IOException {
+        directory.prepareForFirstStartup();
+        Path snapshots = Files.createDirectories(raftGroupDirectory().resolve("sm"));
         RaftStorageInitializer.writeConfiguration(
-                group().resolve("current/raft-meta.conf"),
+                raftGroupDirectory().resolve("current/raft-meta.conf"),
                 new InitialMembers(List.of(new Member("n1", "127.0.0.1", 1, 2))),
                 1,
                 20);
 
-        assertThat(directory.missing(true)).isEmpty();
+        assertThat(directory.describeMissingFiles(true)).isEmpty();
 
         Files.delete(snapshots);
-        assertThat(directory.missing(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
+        assertThat(directory.describeMissingFiles(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
     }
 
-    private Path group() {
+    private Path raftGroupDirectory() {
         return storage.resolve("raft").resolve(CLUSTER);
     }
 }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.raft.AnyWrite;
-import dev.quorumgate.cluster.raft.Neighbours;
+import dev.quorumgate.cluster.raft.AllowAllAdmission;
+import dev.quorumgate.cluster.raft.InProcessPeerLink;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.TestSettings;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
@@ -18,7 +18,7 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.StateView;
-import dev.quorumgate.state.view.Views;
+import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,67 +62,67 @@ class RaftStorageInitializerTest {
     }
 
     @Test
-    void startsAClusterOfOneAndRestartsIt() throws Exception {
-        InitialMembers alone = members(1);
-        begins(alone);
-        List<String> written = write("a");
+    void singleNodeStartsAndRestartsFromInitializedStorage() throws Exception {
+        InitialMembers singleNode = createMembers(1);
+        assertStartsFromSnapshot(singleNode);
+        List<String> written = pushAndDumpState("a");
 
         nodes.values().iterator().next().close();
         nodes.clear();
-        start(alone.all().get(0), alone);
+        start(singleNode.members().get(0), singleNode);
 
-        assertThat(withoutIndex(read(node("n1")))).isEqualTo(written);
-        assertThat(write("b")).isNotEqualTo(written);
+        assertThat(dumpWithoutIndex(read(node("n1")))).isEqualTo(written);
+        assertThat(pushAndDumpState("b")).isNotEqualTo(written);
     }
 
     @Test
-    void startsAClusterOfThree() throws Exception {
-        begins(members(3));
+    void threeNodesStartFromInitializedStorage() throws Exception {
+        assertStartsFromSnapshot(createMembers(3));
     }
 
-    private void begins(InitialMembers members) throws Exception {
-        for (Member member : members.all()) {
+    private void assertStartsFromSnapshot(InitialMembers members) throws Exception {
+        for (Member member : members.members()) {
             writeDirectory(member, members);
         }
-        for (Member member : members.all()) {
+        for (Member member : members.members()) {
             start(member, members);
         }
         for (RaftNode node : nodes.values()) {
             StateView read = read(node);
-            assertThat(withoutIndex(read)).isEqualTo(withoutIndex(stored));
+            assertThat(dumpWithoutIndex(read)).isEqualTo(dumpWithoutIndex(stored));
             assertThat(read.position().appliedIndex())
                     .isGreaterThan(stored.position().appliedIndex());
         }
 
-        List<String> written = write("first");
+        List<String> written = pushAndDumpState("first");
         for (RaftNode node : nodes.values()) {
-            assertThat(withoutIndex(read(node))).isEqualTo(written);
-            assertThat(node.status().orElseThrow().members().voters()).isEqualTo(members.all());
+            assertThat(dumpWithoutIndex(read(node))).isEqualTo(written);
+            assertThat(node.status().orElseThrow().members().voters()).isEqualTo(members.members());
         }
         assertThat(faults).isEmpty();
     }
 
-    private List<String> write(String job) throws Exception {
+    private List<String> pushAndDumpState(String job) throws Exception {
         RaftNode last = new ArrayList<>(nodes.values()).get(nodes.size() - 1);
         Outcome outcome = last.commandLog()
                 .append(TestPushes.put(
                         TestPushes.key(job), TestPushes.family("m", MetricType.GAUGE, TestPushes.metric(1))))
                 .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(outcome).isEqualTo(Outcome.ACCEPTED);
-        return withoutIndex(read(last));
+        return dumpWithoutIndex(read(last));
     }
 
     private void writeDirectory(Member member, InitialMembers members) throws IOException {
-        List<Batch> log = new RandomLog(5, 20).batches(60);
+        List<Batch> log = new RandomLog(5, 20).generateBatches(60);
         Path scratch = directory.resolve("scratch-" + member.name());
         try (GroupStore store = GroupStore.open(scratch, CLUSTER.toString())) {
-            StateView groups = store.load().groups();
+            StateView view = store.load().view();
             for (Batch batch : log) {
-                groups = CommandExecutor.apply(groups, batch).next();
+                view = CommandExecutor.apply(view, batch).next();
             }
-            StateView last = groups;
-            RaftStorageInitializer.write(
-                    storage(member),
+            StateView last = view;
+            RaftStorageInitializer.initializeFromSnapshot(
+                    dataDirectory(member),
                     CLUSTER,
                     members,
                     TERM,
@@ -132,19 +132,19 @@ class RaftStorageInitializerTest {
         }
     }
 
-    private Path storage(Member member) {
+    private Path dataDirectory(Member member) {
         return directory.resolve(member.name());
     }
 
     private void start(Member self, InitialMembers members) throws IOException {
         RaftSettings settings =
-                new TestSettings(self, storage(self)).founders(members).build();
+                new TestSettings(self, dataDirectory(self)).initialMembers(members).build();
         RaftNode node = new RaftNode(
                 settings,
-                new Neighbours(nodes),
+                new InProcessPeerLink(nodes),
                 Clock.systemUTC(),
                 (fault, detail) -> faults.add(fault + " " + detail),
-                new AnyWrite(),
+                new AllowAllAdmission(),
                 unloaded -> {},
                 () -> "starting");
         node.start(CLUSTER);
@@ -158,20 +158,20 @@ class RaftStorageInitializerTest {
     private StateView read(RaftNode node) throws Exception {
         await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .until(() -> node.status().orElseThrow().leader().isPresent());
-        return node.linearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return node.readLinearizable().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static List<String> withoutIndex(StateView groups) {
-        List<String> lines = new ArrayList<>(Views.dump(groups));
-        lines.set(0, groups.position().sequence() + " " + groups.position().comparableHash());
+    private static List<String> dumpWithoutIndex(StateView view) {
+        List<String> lines = new ArrayList<>(TestStateViews.dump(view));
+        lines.set(0, view.position().sequence() + " " + view.position().comparableHash());
         return lines;
     }
 
-    private static InitialMembers members(int count) {
-        List<Member> all = new ArrayList<>();
+    private static InitialMembers createMembers(int count) {
+        List<Member> members = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            all.add(new Member("n" + i, "127.0.0.1", FreePorts.take(), i));
+            members.add(new Member("n" + i, "127.0.0.1", FreePorts.allocate(), i));
         }
-        return new InitialMembers(all);
+        return new InitialMembers(members);
     }
 }

@@ -38,7 +38,7 @@ class StoredConfigurationTest {
     @TempDir
     Path storage;
 
-    enum Damage {
+    enum Corruption {
         EMPTY,
         GARBAGE,
         MISSING,
@@ -50,70 +50,70 @@ class StoredConfigurationTest {
      * one.
      */
     @BeforeAll
-    static void runTwice() throws Exception {
+    static void startNodeTwice() throws Exception {
         for (int seed = 1; seed <= 2; seed++) {
             try (TestNode node = TestNode.start(original, CLUSTER, 20_000)) {
-                node.fill(seed, 1);
+                node.appendRandomCommands(seed, 1);
                 members = node.status().members().voters();
             }
         }
     }
 
     @BeforeEach
-    void copyTheDirectory() throws IOException {
-        for (Path each : LiveFiles.under(original).keySet()) {
-            Path copy = storage.resolve(original.relativize(each));
+    void copyDataDirectory() throws IOException {
+        for (Path file : LiveFiles.list(original).keySet()) {
+            Path copy = storage.resolve(original.relativize(file));
             Files.createDirectories(copy.resolveSibling(""));
-            Files.copy(each, copy);
+            Files.copy(file, copy);
         }
     }
 
     @Test
-    void isEmptyBeforeTheFirstStart() throws IOException {
+    void isEmptyBeforeFirstStartup() throws IOException {
         assertThat(StoredConfiguration.read(storage, "another")).isEmpty();
         assertThat(StoredConfiguration.read(storage, "")).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void theCopyHasTheMembersWhenTheLogIsGone(Damage damage) throws Exception {
+    void restoresMembershipFromCopyIfLogIsDeleted(Corruption corruption) throws Exception {
         deleteLog();
 
-        cause(damage);
+        corruptConfigurationFile(corruption);
 
-        assertThat(membersAtStart()).isEqualTo(members);
+        assertThat(startAndReadVoters()).isEqualTo(members);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"EMPTY", "OUTDATED"})
-    void aDirectoryOfAnEarlierVersionGetsTheMembersFromItsLog(Damage damage) throws Exception {
-        Files.delete(file("members.conf"));
-        cause(damage);
+    void restoresMembershipFromLogIfCopyIsMissing(Corruption corruption) throws Exception {
+        Files.delete(raftFile("members.conf"));
+        corruptConfigurationFile(corruption);
 
         StoredConfiguration.restore(storage, CLUSTER.toString(), members.get(0));
 
         deleteLog();
-        assertThat(membersAtStart()).isEqualTo(members);
+        assertThat(startAndReadVoters()).isEqualTo(members);
     }
 
     @Test
-    void aNodeThatHasLostItsMembersDoesNotStart() throws Exception {
-        Files.delete(file("members.conf"));
+    void startupFailsIfMembershipIsLost() throws Exception {
+        Files.delete(raftFile("members.conf"));
         deleteLog();
-        cause(Damage.EMPTY);
+        corruptConfigurationFile(Corruption.EMPTY);
 
-        assertThatThrownBy(this::membersAtStart)
+        assertThatThrownBy(this::startAndReadVoters)
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("file '" + file("raft-meta.conf") + "' with the members")
+                .hasMessageStartingWith("file '" + raftFile("raft-meta.conf") + "' with the members")
                 .hasMessageContaining("quorumgate member replace n1")
                 .hasMessageContaining("quorumgate recover apply " + storage);
     }
 
     @Test
-    void noSnapshotIsTakenUntilTheMembersAreCopied() throws Exception {
-        Path obstacle = Files.createDirectory(file("members.conf.next"));
+    void snapshotFailsUntilMembershipCopyIsWritten() throws Exception {
+        Path obstacle = Files.createDirectory(raftFile("members.conf.next"));
         try (TestNode node = start()) {
-            node.fill(1, 1);
+            node.appendRandomCommands(1, 1);
 
             assertThatThrownBy(node::takeSnapshot).hasMessageContaining("cannot write the members");
 
@@ -122,16 +122,16 @@ class StoredConfigurationTest {
         }
     }
 
-    private List<Member> membersAtStart() throws Exception {
+    private List<Member> startAndReadVoters() throws Exception {
         try (TestNode node = start()) {
             node.read();
             return node.status().members().voters();
         }
     }
 
-    private void cause(Damage damage) throws IOException {
-        Path file = file("raft-meta.conf");
-        switch (damage) {
+    private void corruptConfigurationFile(Corruption corruption) throws IOException {
+        Path file = raftFile("raft-meta.conf");
+        switch (corruption) {
             case EMPTY -> Files.write(file, new byte[0]);
             case GARBAGE -> Files.write(file, new byte[] {(byte) 0xFF, 0, 1});
             case MISSING -> Files.delete(file);
@@ -143,8 +143,8 @@ class StoredConfigurationTest {
 
     /** Deletes all log segments. The state survives in the snapshot that the node took at shutdown. */
     private void deleteLog() throws IOException {
-        for (LogSegmentFile segment : LogSegmentFile.in(file(""))) {
-            WorkingCopy.delete(segment.path());
+        for (LogSegmentFile segment : LogSegmentFile.list(raftFile(""))) {
+            WorkingCopy.deleteRecursively(segment.path());
         }
     }
 
@@ -152,7 +152,7 @@ class StoredConfigurationTest {
         return TestNode.start(storage, CLUSTER, 20_000);
     }
 
-    private Path file(String name) {
+    private Path raftFile(String name) {
         return storage.resolve("raft/" + CLUSTER + "/current").resolve(name);
     }
 }

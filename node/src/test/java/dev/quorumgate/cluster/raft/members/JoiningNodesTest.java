@@ -13,39 +13,39 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the list of joining nodes contains only nodes that can be added and that still run at their address. */
 class JoiningNodesTest {
-    private static final Member FOUNDER = new Member(NodeId.of("n1"), "h1:1", "h1:2");
+    private static final Member INITIAL_MEMBER = new Member(NodeId.of("n1"), "h1:1", "h1:2");
 
-    private ClusterConfiguration members = new ClusterConfiguration(3, List.of(FOUNDER), List.of());
+    private ClusterConfiguration members = new ClusterConfiguration(3, List.of(INITIAL_MEMBER), List.of());
     private final JoiningNodes nodes = new JoiningNodes("c1", () -> members, () -> 0);
 
     @Test
-    void forgetsThePreviousProcessAtAnAddress() {
-        nodes.join(request("n4~00000001"));
-        nodes.join(request("n4~00000002"));
+    void newNodeReplacesPreviousNodeAtSameAddress() {
+        nodes.handleJoinRequest(joinRequest("n4~00000001"));
+        nodes.handleJoinRequest(joinRequest("n4~00000002"));
 
-        assertThat(ids()).containsExactly("n4~00000002");
+        assertThat(joiningNodeIds()).containsExactly("n4~00000002");
     }
 
     @Test
-    void listsOnlyNodesThatAreNoMembers() {
-        nodes.join(request("n4~00000001"));
+    void omitsNodesThatBecameMembers() {
+        nodes.handleJoinRequest(joinRequest("n4~00000001"));
 
-        members = members.adding(node("n4~00000001"));
+        members = members.withNonVoter(node("n4~00000001"));
 
-        assertThat(ids()).isEmpty();
+        assertThat(joiningNodeIds()).isEmpty();
     }
 
-    private List<String> ids() {
-        return nodes.all().stream()
+    private List<String> joiningNodeIds() {
+        return nodes.list().stream()
                 .map(JoiningNode::node)
                 .map(node -> node.id().toString())
                 .toList();
     }
 
-    private static JoinRequest request(String id) {
+    private static JoinRequest joinRequest(String id) {
         return JoinRequest.newBuilder()
                 .setClusterId("c1")
-                .setNode(node(id).toMessage())
+                .setNode(node(id).toProto())
                 .setLogFormatMax(LogFormat.NEWEST)
                 .setReady(true)
                 .build();

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.members;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
-import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,96 +56,96 @@ class RatisMembershipTest {
     }
 
     @Test
-    void anAddedMemberGetsAVoteThatCounts() throws Exception {
-        Member coming = cluster.newcomer("n4");
-        RaftNode node = cluster.node(coming);
+    void promotedMemberCountsTowardQuorum() throws Exception {
+        Member joining = cluster.startJoiningNode("n4");
+        RaftNode node = cluster.node(joining);
 
-        cluster.change(cluster.members().adding(coming));
+        cluster.changeMembership(cluster.members().withNonVoter(joining));
 
         await().until(node::isMember);
-        assertThat(cluster.statusOf(coming).role()).isEqualTo(RaftStatus.Role.NON_VOTER);
-        assertThat(cluster.members().nonVoters()).containsExactly(coming);
-        assertThat(cluster.readOf(coming)).isEqualTo(cluster.pushes());
+        assertThat(cluster.statusOf(joining).role()).isEqualTo(RaftStatus.Role.NON_VOTER);
+        assertThat(cluster.members().nonVoters()).containsExactly(joining);
+        assertThat(cluster.readGroupCount(joining)).isEqualTo(cluster.pushCount());
 
-        cluster.change(cluster.members().promoting(coming));
-        await().until(() -> cluster.statusOf(coming).role() != RaftStatus.Role.NON_VOTER);
+        cluster.changeMembership(cluster.members().withMemberPromoted(joining));
+        await().until(() -> cluster.statusOf(joining).role() != RaftStatus.Role.NON_VOTER);
         for (String name : List.of("n1", "n2")) {
-            cluster.stop(cluster.members().named(name).orElseThrow());
+            cluster.stop(cluster.members().findByName(name).orElseThrow());
             cluster.push();
-            cluster.change(
-                    cluster.members().without(cluster.members().named(name).orElseThrow()));
+            cluster.changeMembership(
+                    cluster.members().withoutMember(cluster.members().findByName(name).orElseThrow()));
         }
 
         // Two voters remain, so the quorum needs both.
         cluster.push();
-        assertThat(cluster.readOf(coming)).isEqualTo(cluster.pushes());
+        assertThat(cluster.readGroupCount(joining)).isEqualTo(cluster.pushCount());
     }
 
     @Tag("long")
     @Test
     void nonVotersStayNonVotersAfterRestartsAndChanges() throws Exception {
-        Member fourth = cluster.newcomer("n4");
-        cluster.change(cluster.members().adding(fourth));
-        Member fifth = cluster.newcomer("n5");
-        cluster.change(cluster.members().adding(fifth));
+        Member fourth = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withNonVoter(fourth));
+        Member fifth = cluster.startJoiningNode("n5");
+        cluster.changeMembership(cluster.members().withNonVoter(fifth));
         cluster.stop(fourth);
         cluster.push();
 
-        RaftNode again = cluster.start(fourth);
+        RaftNode restarted = cluster.start(fourth);
 
-        await().until(again::isMember);
+        await().until(restarted::isMember);
         assertThat(cluster.members().nonVoters()).containsExactly(fourth, fifth);
-        await().untilAsserted(() -> assertThat(cluster.readOf(fourth)).isEqualTo(cluster.pushes()));
+        await().untilAsserted(() -> assertThat(cluster.readGroupCount(fourth)).isEqualTo(cluster.pushCount()));
         assertThat(cluster.statusOf(fourth).role()).isEqualTo(RaftStatus.Role.NON_VOTER);
     }
 
     @Test
-    void replacesALostMemberWithOneOfTheSameName() throws Exception {
-        cluster.stop(cluster.members().named("n3").orElseThrow());
-        Member coming = cluster.newcomer("n3");
+    void replacesLostMemberUnderSameName() throws Exception {
+        cluster.stop(cluster.members().findByName("n3").orElseThrow());
+        Member joining = cluster.startJoiningNode("n3");
 
-        cluster.change(cluster.members().without(cluster.members().named("n3").orElseThrow()));
-        cluster.change(cluster.members().addingVoter(coming));
+        cluster.changeMembership(cluster.members().withoutMember(cluster.members().findByName("n3").orElseThrow()));
+        cluster.changeMembership(cluster.members().withVoter(joining));
 
-        RaftNode node = cluster.node(coming);
+        RaftNode node = cluster.node(joining);
         await().until(node::isMember);
-        assertThat(cluster.members().voters()).hasSize(3).contains(coming);
-        cluster.stop(cluster.members().named("n1").orElseThrow());
+        assertThat(cluster.members().voters()).hasSize(3).contains(joining);
+        cluster.stop(cluster.members().findByName("n1").orElseThrow());
         cluster.push(); // the quorum needs the new member
-        await().untilAsserted(() -> assertThat(cluster.readOf(coming)).isEqualTo(cluster.pushes()));
+        await().untilAsserted(() -> assertThat(cluster.readGroupCount(joining)).isEqualTo(cluster.pushCount()));
     }
 
     @Test
-    void acceptsAMemberWithItsDataAtANewAddress() throws Exception {
+    void memberMovesToNewAddressWithExistingData() throws Exception {
         Member leaving = cluster.follower();
         NodeId before = leaving.id();
         cluster.stop(leaving);
         // Nothing is written during the move, so the member's log is up to date.
         Member moved = TestSettings.member(before + "~00000001");
         RaftNode node =
-                cluster.start(new TestSettings(moved, cluster.storage(leaving)).joins(RaftSettings.JoinState.MOVING));
-        assertThat(cluster.announce(moved, Optional.of(before)).hasWaiting()).isTrue();
+                cluster.start(new TestSettings(moved, cluster.dataDirectory(leaving)).joinState(RaftSettings.JoinState.MOVING));
+        assertThat(cluster.requestJoin(moved, Optional.of(before)).hasWaiting()).isTrue();
 
-        cluster.change(cluster.members().without(leaving));
-        JoinReply meanwhile = cluster.announce(moved, Optional.of(before));
-        assertThat(meanwhile.getWaiting().getNextStep()).startsWith("quorumgate member replace " + before.name() + " ");
-        cluster.change(cluster.members().addingVoter(moved));
+        cluster.changeMembership(cluster.members().withoutMember(leaving));
+        JoinReply replyDuringMove = cluster.requestJoin(moved, Optional.of(before));
+        assertThat(replyDuringMove.getWaiting().getNextStep()).startsWith("quorumgate member replace " + before.name() + " ");
+        cluster.changeMembership(cluster.members().withVoter(moved));
 
         await().until(node::isMember);
-        assertThat(cluster.readOf(moved)).isEqualTo(cluster.pushes());
-        assertThat(cluster.announce(moved, Optional.of(before)).hasMemberSince())
+        assertThat(cluster.readGroupCount(moved)).isEqualTo(cluster.pushCount());
+        assertThat(cluster.requestJoin(moved, Optional.of(before)).hasMemberSince())
                 .isTrue();
     }
 
     @Test
-    void aRemovedMemberLearnsWhoRemovedIt() throws Exception {
-        Member victim = cluster.follower();
+    void removedMemberReportsClusterAndLogIndex() throws Exception {
+        Member removed = cluster.follower();
 
-        long index = cluster.change(cluster.members().without(victim));
+        long index = cluster.changeMembership(cluster.members().withoutMember(removed));
 
-        await().until(() -> !cluster.faultsOf(victim).isEmpty());
-        assertThat(cluster.faultsOf(victim).get(0))
-                .startsWith("REMOVED this node, " + victim.name() + ", was removed from cluster " + LocalCluster.ID)
+        await().until(() -> !cluster.faultsOf(removed).isEmpty());
+        assertThat(cluster.faultsOf(removed).get(0))
+                .startsWith("REMOVED this node, " + removed.name() + ", was removed from cluster " + LocalCluster.ID)
                 // A change has two entries, and the member may have seen only the first one.
                 .containsAnyOf(" at log index " + (index - 1), " at log index " + index)
                 .contains("' is kept. To rejoin, give it an empty --storage.path");
@@ -153,12 +153,12 @@ class RatisMembershipTest {
 
     @Tag("long")
     @Test
-    void learnsThatItWasRemovedWhileItWasDown() throws Exception {
-        Member listener = cluster.newcomer("n4");
-        cluster.change(cluster.members().adding(listener));
+    void memberRemovedWhileDownDetectsRemovalOnRestart() throws Exception {
+        Member listener = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withNonVoter(listener));
         await().until(cluster.node(listener)::isMember);
         cluster.stop(listener);
-        cluster.change(cluster.members().without(listener));
+        cluster.changeMembership(cluster.members().withoutMember(listener));
 
         cluster.start(listener);
 
@@ -169,33 +169,33 @@ class RatisMembershipTest {
     /** Ratis waits forever if a member's log ends with the joint configuration of its removal. */
     @Tag("long")
     @Test
-    void learnsItsRemovalFromTheFirstHalfOfAChange() throws Exception {
+    void memberDetectsRemovalFromJointConfiguration() throws Exception {
         cluster.dropRemovalNotices();
-        Member victim = cluster.follower();
-        cluster.change(cluster.members().without(victim));
-        cluster.stop(victim);
-        cluster.faultsOf(victim).clear();
+        Member removed = cluster.follower();
+        cluster.changeMembership(cluster.members().withoutMember(removed));
+        cluster.stop(removed);
+        cluster.faultsOf(removed).clear();
 
-        cluster.start(victim);
+        cluster.start(removed);
 
-        await().atMost(TIMEOUT).until(() -> !cluster.faultsOf(victim).isEmpty());
-        assertThat(cluster.faultsOf(victim).get(0)).startsWith("REMOVED this node, " + victim.name() + ", was removed");
+        await().atMost(TIMEOUT).until(() -> !cluster.faultsOf(removed).isEmpty());
+        assertThat(cluster.faultsOf(removed).get(0)).startsWith("REMOVED this node, " + removed.name() + ", was removed");
     }
 
     @Tag("long")
     @Test
-    void resumesReplicationAfterAnUnreachableMemberWasNotAdded() throws Exception {
-        Member fourth = cluster.newcomer("n4");
-        cluster.change(cluster.members().adding(fourth));
+    void resumesReplicationAfterFailingToAddUnreachableMember() throws Exception {
+        Member fourth = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withNonVoter(fourth));
         ClusterConfiguration before = cluster.members();
-        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
+        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.allocate(), "127.0.0.1:9");
 
-        assertThatThrownBy(() -> cluster.change(before.adding(unreachable)))
+        assertThatThrownBy(() -> cluster.changeMembership(before.withNonVoter(unreachable)))
                 .cause()
                 .isInstanceOf(MemberUnreachableException.class)
                 .hasMessageContaining("can the leader reach n9 at " + unreachable.raftAddress());
 
-        assertThat(cluster.members().all()).isEqualTo(before.all());
+        assertThat(cluster.members().allMembers()).isEqualTo(before.allMembers());
         cluster.push();
         cluster.awaitAllPushes(fourth);
     }
@@ -203,39 +203,39 @@ class RatisMembershipTest {
     /** Without a leader change, the membership change would hang forever and block all later changes. */
     @Tag("long")
     @Test
-    void endsAChangeWhoseNewMemberGetsNoEntries() throws Exception {
+    void abortsChangeIfReplicationToNewMemberStalls() throws Exception {
         ClusterConfiguration before = cluster.members();
-        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.take(), "127.0.0.1:9");
+        Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.allocate(), "127.0.0.1:9");
         CompletableFuture<Long> changed =
-                cluster.node(cluster.leader()).change(before, before.adding(unreachable), "test", progress -> {});
-        await().until(() -> endSender(cluster.node(cluster.leader()), unreachable.id()));
+                cluster.node(cluster.leader()).changeConfiguration(before, before.withNonVoter(unreachable), "test", progress -> {});
+        await().until(() -> tryStopLogAppender(cluster.node(cluster.leader()), unreachable.id()));
 
-        assertThatThrownBy(() -> resultOf(changed)).cause().isInstanceOf(NotLeaderException.class);
-        cluster.change(cluster.members().adding(cluster.newcomer("n4")));
+        assertThatThrownBy(() -> awaitResult(changed)).cause().isInstanceOf(NotLeaderException.class);
+        cluster.changeMembership(cluster.members().withNonVoter(cluster.startJoiningNode("n4")));
     }
 
     /**
      * Stops a member's log appender, as Ratis does when the next entry is deleted while being read. Returns false if
      * the member has no appender.
      */
-    private static boolean endSender(RaftNode leader, NodeId to) throws ReflectiveOperationException {
-        Object state = ((AtomicReference<?>) valueOf(valueOf(ratisOf(leader), "role"), "leaderState")).get();
-        Method senders = state.getClass().getDeclaredMethod("getLogAppenders");
-        senders.setAccessible(true);
-        Optional<LogAppender> found = ((Stream<?>) senders.invoke(state))
+    private static boolean tryStopLogAppender(RaftNode leader, NodeId follower) throws ReflectiveOperationException {
+        Object state = ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get();
+        Method getAppenders = state.getClass().getDeclaredMethod("getLogAppenders");
+        getAppenders.setAccessible(true);
+        Optional<LogAppender> found = ((Stream<?>) getAppenders.invoke(state))
                 .map(LogAppender.class::cast)
-                .filter(each -> each.getFollower().getId().toString().equals(to.toString()))
+                .filter(each -> each.getFollower().getId().toString().equals(follower.toString()))
                 .findFirst();
-        found.ifPresent(sender -> ((LeaderState) state).restart(sender));
+        found.ifPresent(appender -> ((LeaderState) state).restart(appender));
         return found.isPresent();
     }
 
-    private static Object ratisOf(RaftNode node) throws ReflectiveOperationException {
-        Object running = ((CompletableFuture<?>) valueOf(node, "started")).join();
-        return valueOf(valueOf(running, "division"), "division");
+    private static Object ratisDivisionOf(RaftNode node) throws ReflectiveOperationException {
+        Object running = ((CompletableFuture<?>) readField(node, "started")).join();
+        return readField(readField(running, "division"), "division");
     }
 
-    private static Object valueOf(Object owner, String name) throws ReflectiveOperationException {
+    private static Object readField(Object owner, String name) throws ReflectiveOperationException {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return Objects.requireNonNull(field.get(owner));
@@ -243,17 +243,17 @@ class RatisMembershipTest {
 
     /** An initial member that reverted to the bootstrap membership could form a second quorum. */
     @Test
-    void aFounderKeepsTheStoredMembersWhenRatisDropsItsConfigurations() throws Exception {
-        Member founder = cluster.follower();
-        Member added = cluster.newcomer("n4");
-        cluster.change(cluster.members().addingVoter(added));
+    void keepsStoredMembershipWhenRatisTruncatesConfigurations() throws Exception {
+        Member initialMember = cluster.follower();
+        Member added = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withVoter(added));
         cluster.push();
-        cluster.awaitAllPushes(founder);
-        cluster.stop(founder);
-        RaftNode node = cluster.start(founder);
+        cluster.awaitAllPushes(initialMember);
+        cluster.stop(initialMember);
+        RaftNode node = cluster.start(initialMember);
 
         // Ratis does this after a snapshot, for each entry that precedes the configuration that came with it.
-        Object state = valueOf(ratisOf(node), "state");
+        Object state = readField(ratisDivisionOf(node), "state");
         Method truncate = state.getClass().getDeclaredMethod("truncate", long.class);
         truncate.setAccessible(true);
         truncate.invoke(state, 0L);
@@ -262,13 +262,13 @@ class RatisMembershipTest {
     }
 
     @Test
-    void appliesOneChangeAtATime() throws Exception {
+    void rejectsChangeBasedOnOutdatedMembership() throws Exception {
         ClusterConfiguration before = cluster.members();
-        Member fourth = cluster.newcomer("n4");
-        cluster.change(before.adding(fourth));
+        Member fourth = cluster.startJoiningNode("n4");
+        cluster.changeMembership(before.withNonVoter(fourth));
 
-        assertThatThrownBy(() -> resultOf(cluster.node(cluster.leader())
-                        .change(before, before.adding(cluster.newcomer("n5")), "test", progress -> {})))
+        assertThatThrownBy(() -> awaitResult(cluster.node(cluster.leader())
+                        .changeConfiguration(before, before.withNonVoter(cluster.startJoiningNode("n5")), "test", progress -> {})))
                 .cause()
                 .isInstanceOf(ChangeInProgressException.class);
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
@@ -276,29 +276,29 @@ class RatisMembershipTest {
 
     /** Ratis would change two voters at once, which can split the cluster if the leader changes midway. */
     @Test
-    void refusesAChangeOfTwoVotersAtOnce() throws Exception {
-        Member fourth = cluster.newcomer("n4");
+    void rejectsChangingTwoVotersAtOnce() throws Exception {
+        Member fourth = cluster.startJoiningNode("n4");
         ClusterConfiguration before = cluster.members();
         Member follower = cluster.follower();
 
-        assertThatThrownBy(() -> cluster.change(before.replacing(follower, fourth)))
+        assertThatThrownBy(() -> cluster.changeMembership(before.withMemberReplaced(follower, fourth)))
                 .cause()
                 .hasMessageContaining("more than one voter would change");
         assertThat(cluster.members()).isEqualTo(before);
-        cluster.change(before.addingVoter(fourth));
+        cluster.changeMembership(before.withVoter(fourth));
 
         assertThat(cluster.members().voters()).hasSize(4);
     }
 
     /** Ratis detects duplicate names too late, and then accepts no further membership changes. */
     @Test
-    void refusesTwoMembersWithOneName() throws Exception {
-        Member fourth = cluster.newcomer("n4");
+    void rejectsDuplicateMemberNames() throws Exception {
+        Member fourth = cluster.startJoiningNode("n4");
 
-        assertThatThrownBy(() -> cluster.change(cluster.members().adding(fourth).adding(fourth)))
+        assertThatThrownBy(() -> cluster.changeMembership(cluster.members().withNonVoter(fourth).withNonVoter(fourth)))
                 .cause()
                 .hasMessage("two members would have the same name");
-        cluster.change(cluster.members().adding(fourth));
+        cluster.changeMembership(cluster.members().withNonVoter(fourth));
 
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
     }
@@ -306,38 +306,38 @@ class RatisMembershipTest {
     @Tag("long")
     @Test
     void transfersLeadershipToTheNamedMember() throws Exception {
-        NodeId heir = cluster.follower().id();
+        NodeId successor = cluster.follower().id();
 
-        Member leader = resultOf(cluster.node(cluster.leader()).transferLeadership(heir, Duration.ofSeconds(5)));
+        Member leader = awaitResult(cluster.node(cluster.leader()).transferLeadership(successor, Duration.ofSeconds(5)));
 
-        assertThat(leader.id()).isEqualTo(heir);
+        assertThat(leader.id()).isEqualTo(successor);
         cluster.push();
     }
 
     @Test
-    void takesPushesAfterATransferThatFailsAtOnce() throws Exception {
+    void acceptsPushesAfterLeadershipTransferFailsImmediately() throws Exception {
         RaftNode leader = cluster.node(cluster.leader());
-        Member gone = cluster.follower();
+        Member stopped = cluster.follower();
         long last = leader.status().orElseThrow().appliedIndex();
-        await().until(() -> cluster.statusOf(gone).appliedIndex() >= last);
-        cluster.stop(gone);
+        await().until(() -> cluster.statusOf(stopped).appliedIndex() >= last);
+        cluster.stop(stopped);
         // A direct executor makes the request fail before Ratis inspects it, which is otherwise a race.
-        Object ratis = ratisOf(leader);
+        Object ratis = ratisDivisionOf(leader);
         Field executor = ratis.getClass().getDeclaredField("serverExecutor");
         executor.setAccessible(true);
-        Object usual = executor.get(ratis);
+        Object originalExecutor = executor.get(ratis);
         executor.set(ratis, MoreExecutors.newDirectExecutorService());
-        CompletableFuture<Member> transfer = leader.transferLeadership(gone.id(), Duration.ofSeconds(1));
-        executor.set(ratis, usual);
+        CompletableFuture<Member> transfer = leader.transferLeadership(stopped.id(), Duration.ofSeconds(1));
+        executor.set(ratis, originalExecutor);
 
-        assertThatThrownBy(() -> resultOf(transfer)).hasMessageContaining("COMPLETED_EXCEPTIONALLY");
+        assertThatThrownBy(() -> awaitResult(transfer)).hasMessageContaining("COMPLETED_EXCEPTIONALLY");
         cluster.push();
     }
 
     @Test
-    void aBlockedSenderDoesNotKeepALeaderFromSteppingDown() throws Exception {
+    void leaderStepsDownDespiteBlockedLogAppender() throws Exception {
         RaftNode leader = cluster.node(cluster.leader());
-        RaftServer.Division ratis = (RaftServer.Division) ratisOf(leader);
+        RaftServer.Division ratis = (RaftServer.Division) ratisDivisionOf(leader);
         AtomicBoolean isBlocked = new AtomicBoolean();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         CodeInjectionForTesting.put(

@@ -17,11 +17,11 @@ class RemovalDetectorTest {
     private final List<NodeFaults.Fault> faults = new CopyOnWriteArrayList<>();
 
     @Test
-    void treatsAnUnconfirmedRemovalAsAFailureOfRaft() {
-        RemovalDetector watch =
+    void reportsUnconfirmedRemovalAsRaftFailure() {
+        RemovalDetector detector =
                 new RemovalDetector("c1", settings(), new NoPeers(), (fault, detail) -> faults.add(fault));
 
-        watch.report(NodeFaults.Fault.REMOVED, "by a configuration that is not committed");
+        detector.report(NodeFaults.Fault.REMOVED, "by a configuration that is not committed");
 
         await().until(() -> !faults.isEmpty());
         assertThat(faults).containsExactly(NodeFaults.Fault.RAFT_STOPPED);
@@ -29,7 +29,7 @@ class RemovalDetectorTest {
 
     private static RaftSettings settings() {
         return new TestSettings(TestSettings.member("n3"), Path.of("nowhere"))
-                .joins(RaftSettings.JoinState.MEMBER)
+                .joinState(RaftSettings.JoinState.MEMBER)
                 .build();
     }
 }

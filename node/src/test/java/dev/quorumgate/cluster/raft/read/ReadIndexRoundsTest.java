@@ -27,61 +27,61 @@ class ReadIndexRoundsTest {
     private final ReadIndexRounds rounds = new ReadIndexRounds(leadership, link, Duration.ofSeconds(1));
 
     @Test
-    void confirmsTheCommitIndexOnceAMajorityKnowsNoHigherTerm() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void confirmsCommitIndexOnceQuorumReportsNoHigherTerm() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
         assertThat(response).isNotDone();
 
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
 
         assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
-    void returnsTheCommitIndexOfTheStartOfTheRound() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void returnsCommitIndexFromStartOfRound() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
         leadership.commitIndex = 200;
 
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
 
         assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
-    void yieldsToAHigherTerm() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void failsIfVoterReportsHigherTerm() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
 
-        link.answer("n3", 6);
+        link.respondWithTerm("n3", 6);
 
         assertThat(response.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
     }
 
     @Test
-    void failsWhenTheLeaderSteppedDownWhileItAsked() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void failsIfLeaderStepsDownDuringRound() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
         leadership.ready = false;
 
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
 
         assertThat(response.join()).isEqualTo(new ReadIndexResult.Unconfirmed("the leader changed", List.of()));
     }
 
     @Test
-    void failsWhenItLeadsAgainInALaterTerm() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void failsIfLeaderIsReelectedDuringRound() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
         leadership.term = 7;
 
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
 
         assertThat(response.join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
     }
 
     @Test
-    void namesSilentMembers() {
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
+    void failureListsUnreachableMembers() {
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
 
-        link.fail("n2");
+        link.failRequest("n2");
         assertThat(response).isNotDone();
-        link.fail("n3");
+        link.failRequest("n3");
 
         assertThat(response.join())
                 .isEqualTo(
@@ -89,49 +89,49 @@ class ReadIndexRoundsTest {
     }
 
     @Test
-    void aReadDuringARoundWaitsForTheNextRound() {
-        CompletableFuture<ReadIndexResult> first = rounds.confirm();
+    void readDuringRoundWaitsForNextRound() {
+        CompletableFuture<ReadIndexResult> first = rounds.confirmReadIndex();
         leadership.commitIndex = 200;
-        CompletableFuture<ReadIndexResult> second = rounds.confirm();
-        CompletableFuture<ReadIndexResult> third = rounds.confirm();
-        assertThat(link.questions).hasSize(2);
+        CompletableFuture<ReadIndexResult> second = rounds.confirmReadIndex();
+        CompletableFuture<ReadIndexResult> third = rounds.confirmReadIndex();
+        assertThat(link.requests).hasSize(2);
 
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
         assertThat(first).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
         assertThat(second).isNotDone();
-        link.answer("n3", 5);
+        link.respondWithTerm("n3", 5);
 
         assertThat(second).isCompletedWithValue(new ReadIndexResult.Confirmed(200));
         assertThat(third).isCompletedWithValue(new ReadIndexResult.Confirmed(200));
     }
 
     @Test
-    void needsBothMajoritiesWhileTheMembershipChanges() {
+    void requiresOldAndNewQuorumDuringMembershipChange() {
         leadership.voters = List.of(SELF, THIRD, FOURTH);
         leadership.previousVoters = List.of(SELF, SECOND, THIRD);
 
-        CompletableFuture<ReadIndexResult> response = rounds.confirm();
-        link.answer("n4", 5);
+        CompletableFuture<ReadIndexResult> response = rounds.confirmReadIndex();
+        link.respondWithTerm("n4", 5);
         assertThat(response).isNotDone();
-        link.answer("n2", 5);
+        link.respondWithTerm("n2", 5);
 
         assertThat(response).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
     }
 
     @Test
-    void asksNoOtherMemberInAClusterOfOne() {
+    void singleNodeConfirmsWithoutSendingRequests() {
         leadership.voters = List.of(SELF);
 
-        assertThat(rounds.confirm()).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
-        assertThat(link.questions).isEmpty();
+        assertThat(rounds.confirmReadIndex()).isCompletedWithValue(new ReadIndexResult.Confirmed(100));
+        assertThat(link.requests).isEmpty();
     }
 
     @Test
-    void asksOnlyAsLeader() {
+    void nonLeaderFailsWithoutSendingRequests() {
         leadership.ready = false;
 
-        assertThat(rounds.confirm().join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
-        assertThat(link.questions).isEmpty();
+        assertThat(rounds.confirmReadIndex().join()).isInstanceOf(ReadIndexResult.Unconfirmed.class);
+        assertThat(link.requests).isEmpty();
     }
 
     private static final class FakeLeadership implements Leadership {
@@ -173,26 +173,26 @@ class ReadIndexRoundsTest {
     }
 
     private static final class FakeLink extends NoPeers {
-        record Question(String voter, CompletableFuture<Long> response) {}
+        record TermRequest(String voter, CompletableFuture<Long> response) {}
 
-        final List<Question> questions = new ArrayList<>();
+        final List<TermRequest> requests = new ArrayList<>();
 
-        void answer(String voter, long term) {
-            take(voter).complete(term);
+        void respondWithTerm(String voter, long term) {
+            removeLatestRequest(voter).complete(term);
         }
 
-        void fail(String voter) {
-            take(voter).completeExceptionally(new IllegalStateException("unreachable"));
+        void failRequest(String voter) {
+            removeLatestRequest(voter).completeExceptionally(new IllegalStateException("unreachable"));
         }
 
         /**
          * Removes the latest request to the voter, and returns its response future. Requests from earlier rounds no
          * longer matter.
          */
-        private CompletableFuture<Long> take(String voter) {
-            for (int i = questions.size() - 1; i >= 0; i--) {
-                if (questions.get(i).voter.equals(voter)) {
-                    return questions.remove(i).response;
+        private CompletableFuture<Long> removeLatestRequest(String voter) {
+            for (int i = requests.size() - 1; i >= 0; i--) {
+                if (requests.get(i).voter.equals(voter)) {
+                    return requests.remove(i).response;
                 }
             }
             throw new AssertionError(voter + " was not asked");
@@ -201,7 +201,7 @@ class ReadIndexRoundsTest {
         @Override
         public CompletableFuture<Long> currentTerm(Member voter, Duration timeout) {
             CompletableFuture<Long> response = new CompletableFuture<>();
-            questions.add(new Question(voter.name(), response));
+            requests.add(new TermRequest(voter.name(), response));
             return response;
         }
     }

@@ -1,7 +1,7 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
-import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
-import dev.quorumgate.http.Logs;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -37,11 +37,11 @@ class SnapshotCatchUpTest {
     }
 
     @Test
-    void aFollowerBehindTheLogCatchesUpFromASnapshot() throws Exception {
+    void followerCatchesUpFromSnapshotAfterLogCompaction() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
         long snapshotIndex =
-                pushAndDeleteTheLog(cluster.members().without(lagging).all());
+                pushAndCompactLog(cluster.members().withoutMember(lagging).allMembers());
 
         cluster.start(lagging);
 
@@ -49,31 +49,31 @@ class SnapshotCatchUpTest {
         assertThat(cluster.statusOf(lagging).snapshotIndex()).isGreaterThanOrEqualTo(snapshotIndex);
         cluster.stop(cluster.leader());
         cluster.push(); // the quorum needs the member that has caught up
-        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+        assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
     }
 
     @Test
-    void aFollowerDiscardsADamagedSnapshotAndTheLeaderFindsTheDamage() throws Exception {
+    void corruptSnapshotIsDiscardedByFollowerAndDetectedByLeader() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
-        pushAndDeleteTheLog(cluster.members().without(lagging).all());
-        Member damaged = cluster.leader();
-        flipBitInSnapshot(damaged);
+        pushAndCompactLog(cluster.members().withoutMember(lagging).allMembers());
+        Member corruptLeader = cluster.leader();
+        flipBitInSnapshot(corruptLeader);
 
-        try (Logs logs = Logs.open()) {
+        try (LogCapture logs = LogCapture.open()) {
             cluster.start(lagging);
             await().atMost(TIMEOUT).until(() -> logs.events().toString().contains("installSnapshot failed"));
         }
 
-        assertThat(cluster.node(damaged).findSnapshotDamage().orElseThrow()).contains("checksum mismatch");
-        cluster.stop(damaged);
+        assertThat(cluster.node(corruptLeader).findSnapshotCorruption().orElseThrow()).contains("checksum mismatch");
+        cluster.stop(corruptLeader);
         cluster.push();
-        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+        assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
     }
 
     private void flipBitInSnapshot(Member member) throws IOException {
-        Path snapshots = DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString()));
-        Path table = SnapshotDirectory.in(snapshots).get(0).files().stream()
+        Path snapshots = DataLayout.snapshotsDirectory(DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString()));
+        Path table = SnapshotDirectory.list(snapshots).get(0).listFiles().stream()
                 .filter(file -> file.toString().endsWith(".sst"))
                 .findFirst()
                 .orElseThrow();
@@ -83,12 +83,12 @@ class SnapshotCatchUpTest {
     }
 
     @Test
-    void aMemberWhoseLogBeginsAfterItsSnapshotDoesNotStart() throws Exception {
+    void startupFailsWithGapBetweenSnapshotAndLog() throws Exception {
         Member member = cluster.follower();
-        pushAndDeleteTheLog(List.of(member));
+        pushAndCompactLog(List.of(member));
         cluster.stop(member);
 
-        WorkingCopy.delete(DataLayout.snapshots(DataLayout.group(cluster.storage(member), LocalCluster.ID.toString())));
+        WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString())));
 
         assertThatThrownBy(() -> cluster.start(member))
                 .hasMessageContainingAll("starts at index", "the newest snapshot ends at -1");
@@ -97,15 +97,15 @@ class SnapshotCatchUpTest {
     /**
      * Pushes groups, and compacts the logs of the given members. Returns a log index that all their snapshots include.
      */
-    private long pushAndDeleteTheLog(List<Member> members) throws Exception {
+    private long pushAndCompactLog(List<Member> members) throws Exception {
         cluster.push();
         // Ratis deletes only closed segments, and a new term closes one.
-        resultOf(cluster.node(cluster.leader()).stepDown(TIMEOUT));
+        awaitResult(cluster.node(cluster.leader()).stepDown(TIMEOUT));
         cluster.push();
         long index = Long.MAX_VALUE;
         for (Member member : members) {
             cluster.awaitAllPushes(member);
-            index = Math.min(index, resultOf(cluster.node(member).shortenLog(TIMEOUT)));
+            index = Math.min(index, awaitResult(cluster.node(member).compactLog(TIMEOUT)));
         }
         return index;
     }

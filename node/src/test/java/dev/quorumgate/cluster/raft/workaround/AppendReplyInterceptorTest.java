@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * entries needlessly.
  */
 class AppendReplyInterceptorTest {
-    private final RecordingCall<Object, Object> answered = new RecordingCall<>();
+    private final RecordingCall<Object, Object> recordedCall = new RecordingCall<>();
     private final List<AppendEntriesRequestProto> received = new ArrayList<>();
     private final AtomicReference<ServerCall<Object, Object>> call = new AtomicReference<>();
     private volatile long committed = 3;
@@ -32,19 +32,19 @@ class AppendReplyInterceptorTest {
     private ServerCall.Listener<Object> leader;
 
     @BeforeEach
-    void connect() {
-        AppendReplyInterceptor.Log log = new AppendReplyInterceptor.Log() {
+    void openInterceptedCall() {
+        AppendReplyInterceptor.LogIndexes log = new AppendReplyInterceptor.LogIndexes() {
             @Override
-            public long committed() {
+            public long commitIndex() {
                 return committed;
             }
 
             @Override
-            public long flushed() {
+            public long flushIndex() {
                 return flushed;
             }
         };
-        leader = new AppendReplyInterceptor(log).interceptCall(answered, new Metadata(), (corrected, headers) -> {
+        leader = new AppendReplyInterceptor(log).interceptCall(recordedCall, new Metadata(), (corrected, headers) -> {
             call.set(corrected);
             return new ServerCall.Listener<>() {
                 @Override
@@ -57,35 +57,35 @@ class AppendReplyInterceptorTest {
 
     @Test
     void acknowledgesOnlyEntriesOnDisk() {
-        leader.onMessage(entries(4, 5));
-        answer(AppendResult.SUCCESS, 5, 6);
+        leader.onMessage(appendRequest(4, 5));
+        sendReply(AppendResult.SUCCESS, 5, 6);
 
         assertThat(matchIndices()).containsExactly(5L);
     }
 
     @Test
-    void waitsUntilEntriesAreOnDisk() {
-        leader.onMessage(entries(4, 6));
-        answer(AppendResult.SUCCESS, 6, 7);
+    void delaysReplyUntilEntriesAreOnDisk() {
+        leader.onMessage(appendRequest(4, 6));
+        sendReply(AppendResult.SUCCESS, 6, 7);
         call.get().close(Status.OK, new Metadata());
-        assertThat(answered.sent).isEmpty();
-        assertThat(answered.closed).isEmpty();
+        assertThat(recordedCall.responses).isEmpty();
+        assertThat(recordedCall.closeStatuses).isEmpty();
 
         flushed = 6;
 
-        Awaitility.await().until(() -> !answered.closed.isEmpty());
+        Awaitility.await().until(() -> !recordedCall.closeStatuses.isEmpty());
         assertThat(matchIndices()).containsExactly(6L);
     }
 
     @Test
-    void commitsNothingThatARequestAtTheStartOfTheLogHasNotCompared() {
+    void capsCommitIndexOfRequestWithoutPreviousEntry() {
         committed = -1;
 
         leader.onMessage(
                 AppendEntriesRequestProto.newBuilder().setLeaderCommit(4).build());
         leader.onMessage(
-                entries(0, 1).toBuilder().clearPreviousLog().setLeaderCommit(4).build());
-        leader.onMessage(entries(2, 3).toBuilder().setLeaderCommit(4).build());
+                appendRequest(0, 1).toBuilder().clearPreviousLog().setLeaderCommit(4).build());
+        leader.onMessage(appendRequest(2, 3).toBuilder().setLeaderCommit(4).build());
 
         assertThat(received)
                 .extracting(AppendEntriesRequestProto::getLeaderCommit)
@@ -94,75 +94,75 @@ class AppendReplyInterceptorTest {
 
     @Test
     void skipsEntriesThatAreAlreadyCommitted() {
-        leader.onMessage(entries(2, 5));
+        leader.onMessage(appendRequest(2, 5));
 
         assertThat(received).hasSize(1);
         assertThat(received.get(0).getEntriesList())
                 .extracting(LogEntryProto::getIndex)
                 .containsExactly(4L, 5L);
-        assertThat(received.get(0).getPreviousLog()).isEqualTo(at(3));
+        assertThat(received.get(0).getPreviousLog()).isEqualTo(termIndex(3));
     }
 
     @Test
-    void acknowledgesARequestThatHasOnlyCommittedEntries() {
-        leader.onMessage(entries(1, 2));
-        answer(AppendResult.INCONSISTENCY, -1, 4);
+    void acknowledgesRequestWithOnlyCommittedEntries() {
+        leader.onMessage(appendRequest(1, 2));
+        sendReply(AppendResult.INCONSISTENCY, -1, 4);
 
         assertThat(received.get(0).getEntriesCount()).isEqualTo(2);
-        assertThat(results()).containsExactly(AppendResult.SUCCESS);
+        assertThat(replyResults()).containsExactly(AppendResult.SUCCESS);
         assertThat(matchIndices()).containsExactly(2L);
     }
 
     @Test
-    void asksForAMissingEntryOnce() {
-        leader.onMessage(entries(7, 7));
-        leader.onMessage(entries(8, 9));
-        answer(AppendResult.INCONSISTENCY, -1, 6);
-        answer(AppendResult.INCONSISTENCY, -1, 6);
+    void reportsSameLogGapOnlyOnce() {
+        leader.onMessage(appendRequest(7, 7));
+        leader.onMessage(appendRequest(8, 9));
+        sendReply(AppendResult.INCONSISTENCY, -1, 6);
+        sendReply(AppendResult.INCONSISTENCY, -1, 6);
 
-        assertThat(results()).containsExactly(AppendResult.INCONSISTENCY, AppendResult.SUCCESS);
+        assertThat(replyResults()).containsExactly(AppendResult.INCONSISTENCY, AppendResult.SUCCESS);
         assertThat(matchIndices()).containsExactly(-1L, -1L);
     }
 
     @Test
-    void asksAgainWhenTheReceivedEntriesBeginTooLate() {
+    void reportsLogGapAgainIfGapPersists() {
         for (int i = 0; i < 10; i++) {
-            leader.onMessage(entries(7, 7));
-            answer(AppendResult.INCONSISTENCY, -1, 6);
+            leader.onMessage(appendRequest(7, 7));
+            sendReply(AppendResult.INCONSISTENCY, -1, 6);
         }
 
-        assertThat(results()).filteredOn(AppendResult.INCONSISTENCY::equals).hasSize(2);
+        assertThat(replyResults()).filteredOn(AppendResult.INCONSISTENCY::equals).hasSize(2);
     }
 
     @Test
-    void aHeartbeatMayArriveBeforeEarlierEntries() {
-        leader.onMessage(entries(6, 6));
-        call.get().sendMessage(heartbeatRefused());
-        assertThat(results()).containsExactly(AppendResult.SUCCESS);
+    void brieflyToleratesHeartbeatThatOvertakesEntries() {
+        leader.onMessage(appendRequest(6, 6));
+        call.get().sendMessage(rejectedHeartbeatReply());
+        assertThat(replyResults()).containsExactly(AppendResult.SUCCESS);
 
         SuspendAwareInstant arrived = SuspendAwareInstant.now();
-        Awaitility.await().until(() -> arrived.isPast(java.time.Duration.ofMillis(250)));
-        call.get().sendMessage(heartbeatRefused());
+        Awaitility.await().until(() -> arrived.hasElapsed(java.time.Duration.ofMillis(250)));
+        call.get().sendMessage(rejectedHeartbeatReply());
 
-        assertThat(results()).containsExactly(AppendResult.SUCCESS, AppendResult.INCONSISTENCY);
+        assertThat(replyResults()).containsExactly(AppendResult.SUCCESS, AppendResult.INCONSISTENCY);
     }
 
     /** Without this acknowledgment, a leader whose connection broke would wait forever for the lost reply. */
     @Test
-    void aHeartbeatAcknowledgesTheEntryBeforeIt() {
-        leader.onMessage(heartbeatBehind(5));
-        call.get().sendMessage(heartbeatAnswer());
-        leader.onMessage(heartbeatBehind(6)); // entry 6 is not on disk yet
-        call.get().sendMessage(heartbeatAnswer());
+    void heartbeatReplyAcknowledgesPreviousEntryIfOnDisk() {
+        leader.onMessage(heartbeatAfterIndex(5));
+        call.get().sendMessage(successfulHeartbeatReply());
+        leader.onMessage(heartbeatAfterIndex(6)); // entry 6 is not on disk yet
+        call.get().sendMessage(successfulHeartbeatReply());
 
         assertThat(matchIndices()).containsExactly(5L, -1L);
     }
 
-    private static AppendEntriesRequestProto heartbeatBehind(long index) {
-        return AppendEntriesRequestProto.newBuilder().setPreviousLog(at(index)).build();
+    private static AppendEntriesRequestProto heartbeatAfterIndex(long index) {
+        return AppendEntriesRequestProto.newBuilder().setPreviousLog(termIndex(index)).build();
     }
 
-    private static AppendEntriesReplyProto heartbeatAnswer() {
+    private static AppendEntriesReplyProto successfulHeartbeatReply() {
         return AppendEntriesReplyProto.newBuilder()
                 .setIsHearbeat(true)
                 .setResult(AppendResult.SUCCESS)
@@ -170,7 +170,7 @@ class AppendReplyInterceptorTest {
                 .build();
     }
 
-    private List<AppendResult> results() {
+    private List<AppendResult> replyResults() {
         return replies().stream().map(AppendEntriesReplyProto::getResult).toList();
     }
 
@@ -179,10 +179,10 @@ class AppendReplyInterceptorTest {
     }
 
     private List<AppendEntriesReplyProto> replies() {
-        return answered.sent.stream().map(AppendEntriesReplyProto.class::cast).toList();
+        return recordedCall.responses.stream().map(AppendEntriesReplyProto.class::cast).toList();
     }
 
-    private void answer(AppendResult result, long matchIndex, long nextIndex) {
+    private void sendReply(AppendResult result, long matchIndex, long nextIndex) {
         call.get()
                 .sendMessage(AppendEntriesReplyProto.newBuilder()
                         .setResult(result)
@@ -191,7 +191,7 @@ class AppendReplyInterceptorTest {
                         .build());
     }
 
-    private static AppendEntriesReplyProto heartbeatRefused() {
+    private static AppendEntriesReplyProto rejectedHeartbeatReply() {
         return AppendEntriesReplyProto.newBuilder()
                 .setIsHearbeat(true)
                 .setResult(AppendResult.INCONSISTENCY)
@@ -199,9 +199,9 @@ class AppendReplyInterceptorTest {
                 .build();
     }
 
-    private static AppendEntriesRequestProto entries(long first, long last) {
+    private static AppendEntriesRequestProto appendRequest(long first, long last) {
         return AppendEntriesRequestProto.newBuilder()
-                .setPreviousLog(at(first - 1))
+                .setPreviousLog(termIndex(first - 1))
                 .addAllEntries(LongStream.rangeClosed(first, last)
                         .mapToObj(index -> LogEntryProto.newBuilder()
                                 .setTerm(1)
@@ -211,7 +211,7 @@ class AppendReplyInterceptorTest {
                 .build();
     }
 
-    private static TermIndexProto at(long index) {
+    private static TermIndexProto termIndex(long index) {
         return TermIndexProto.newBuilder().setTerm(1).setIndex(index).build();
     }
 }

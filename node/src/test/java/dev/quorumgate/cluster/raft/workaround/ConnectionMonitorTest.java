@@ -18,43 +18,43 @@ import org.junit.jupiter.api.Test;
 class ConnectionMonitorTest {
     private static final Member MEMBER = new Member(NodeId.of("n2"), "n2:9191", "n2:9192");
 
-    private final List<NodeId> renewed = new ArrayList<>();
-    private final AtomicInteger checks = new AtomicInteger();
-    private boolean isSilent = true;
-    private boolean connects = true;
+    private final List<NodeId> reconnected = new ArrayList<>();
+    private final AtomicInteger probes = new AtomicInteger();
+    private boolean isUnresponsive = true;
+    private boolean canConnect = true;
     private long nanos;
-    private final ConnectionMonitor watch = new ConnectionMonitor(
-            () -> Map.of(MEMBER, isSilent),
+    private final ConnectionMonitor monitor = new ConnectionMonitor(
+            () -> Map.of(MEMBER, isUnresponsive),
             member -> {
-                checks.incrementAndGet();
-                return CompletableFuture.completedFuture(connects);
+                probes.incrementAndGet();
+                return CompletableFuture.completedFuture(canConnect);
             },
-            renewed::add,
+            reconnected::add,
             () -> nanos,
             Runnable::run);
 
     @Test
     void reconnectsWhenTheMemberIsReachableAgain() {
-        connects = false;
-        check(Duration.ZERO);
-        check(Duration.ofMillis(250));
-        assertThat(renewed).isEmpty();
+        canConnect = false;
+        checkAt(Duration.ZERO);
+        checkAt(Duration.ofMillis(250));
+        assertThat(reconnected).isEmpty();
 
-        connects = true;
-        check(Duration.ofMillis(500));
-        check(Duration.ofSeconds(2));
+        canConnect = true;
+        checkAt(Duration.ofMillis(500));
+        checkAt(Duration.ofSeconds(2));
 
-        assertThat(renewed).containsExactly(MEMBER.id());
+        assertThat(reconnected).containsExactly(MEMBER.id());
     }
 
     @Test
-    void checksMoreOftenWhileAMemberIsSilent() {
-        check(Duration.ZERO);
-        assertThat(watch.periodMillis()).isEqualTo(250);
+    void checksMoreOftenWhileMemberIsUnresponsive() {
+        checkAt(Duration.ZERO);
+        assertThat(monitor.periodMillis()).isEqualTo(250);
 
-        isSilent = false;
-        check(Duration.ofSeconds(1));
-        assertThat(watch.periodMillis()).isEqualTo(1000);
+        isUnresponsive = false;
+        checkAt(Duration.ofSeconds(1));
+        assertThat(monitor.periodMillis()).isEqualTo(1000);
     }
 
     /**
@@ -62,40 +62,40 @@ class ConnectionMonitorTest {
      * dead.
      */
     @Test
-    void remembersUnreachableMembersAcrossElections() {
-        connects = false;
-        check(Duration.ZERO);
-        isSilent = false;
-        connects = true;
-        check(Duration.ofSeconds(1));
+    void tracksUnreachableMembersAcrossElections() {
+        canConnect = false;
+        checkAt(Duration.ZERO);
+        isUnresponsive = false;
+        canConnect = true;
+        checkAt(Duration.ofSeconds(1));
 
-        assertThat(renewed).containsExactly(MEMBER.id());
+        assertThat(reconnected).containsExactly(MEMBER.id());
     }
 
     @Test
-    void reconnectsWhenAReachableMemberStaysSilent() {
-        check(Duration.ZERO);
-        check(Duration.ofSeconds(2));
-        assertThat(renewed).isEmpty();
+    void reconnectsWhenReachableMemberStaysUnresponsive() {
+        checkAt(Duration.ZERO);
+        checkAt(Duration.ofSeconds(2));
+        assertThat(reconnected).isEmpty();
 
-        check(Duration.ofSeconds(4));
-        check(Duration.ofSeconds(8));
-        assertThat(renewed).hasSize(1);
+        checkAt(Duration.ofSeconds(4));
+        checkAt(Duration.ofSeconds(8));
+        assertThat(reconnected).hasSize(1);
 
-        check(Duration.ofSeconds(11));
-        assertThat(renewed).hasSize(2);
+        checkAt(Duration.ofSeconds(11));
+        assertThat(reconnected).hasSize(2);
     }
 
     @Test
-    void doesNotReconnectMembersThatAnswer() {
-        isSilent = false;
-        watch.check();
+    void doesNotProbeResponsiveMembers() {
+        isUnresponsive = false;
+        monitor.check();
 
-        assertThat(checks).hasValue(0);
+        assertThat(probes).hasValue(0);
     }
 
-    private void check(Duration at) {
-        nanos = at.toNanos();
-        watch.check();
+    private void checkAt(Duration time) {
+        nanos = time.toNanos();
+        monitor.check();
     }
 }

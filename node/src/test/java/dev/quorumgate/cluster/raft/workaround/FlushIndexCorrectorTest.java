@@ -10,42 +10,42 @@ import org.junit.jupiter.api.Test;
  * the calls from the Ratis log and its writer thread.
  */
 class FlushIndexCorrectorTest {
-    private final FlushIndexCorrector dropped = new FlushIndexCorrector();
+    private final FlushIndexCorrector corrector = new FlushIndexCorrector();
 
     @Test
-    void countsOnlyAfterTheWriterDroppedTheOldEntries() throws Exception {
-        assertThat(dropped.onDisk(20)).isEqualTo(20);
+    void capsFlushIndexUntilFirstFlushAfterTruncation() throws Exception {
+        assertThat(corrector.durableIndex(20)).isEqualTo(20);
 
-        CompletableFuture<Void> done = dropped.dropFrom(11);
-        dropped.flush(); // flushes earlier entries
-        assertThat(dropped.onDisk(20)).isEqualTo(10);
+        CompletableFuture<Void> truncation = corrector.onCacheTruncated(11);
+        corrector.onFlush(); // flushes earlier entries
+        assertThat(corrector.durableIndex(20)).isEqualTo(10);
 
-        done.get();
-        assertThat(dropped.onDisk(20)).isEqualTo(10);
-        dropped.flush();
-        assertThat(dropped.onDisk(15)).isEqualTo(15);
+        truncation.get();
+        assertThat(corrector.durableIndex(20)).isEqualTo(10);
+        corrector.onFlush();
+        assertThat(corrector.durableIndex(15)).isEqualTo(15);
     }
 
     @Test
-    void waitsForAllMembers() throws Exception {
-        CompletableFuture<Void> first = dropped.dropFrom(11);
-        CompletableFuture<Void> second = dropped.dropFrom(13);
+    void capsFlushIndexUntilAllTruncationsComplete() throws Exception {
+        CompletableFuture<Void> first = corrector.onCacheTruncated(11);
+        CompletableFuture<Void> second = corrector.onCacheTruncated(13);
         first.get();
-        dropped.flush();
-        assertThat(dropped.onDisk(20)).isEqualTo(10);
+        corrector.onFlush();
+        assertThat(corrector.durableIndex(20)).isEqualTo(10);
 
         second.get();
-        dropped.flush();
-        assertThat(dropped.onDisk(20)).isEqualTo(20);
+        corrector.onFlush();
+        assertThat(corrector.durableIndex(20)).isEqualTo(20);
     }
 
     @Test
-    void aSnapshotEndsTheWait() {
-        CompletableFuture<Void> never = dropped.dropFrom(11);
+    void snapshotDiscardsPendingTruncations() {
+        CompletableFuture<Void> truncation = corrector.onCacheTruncated(11);
 
-        dropped.forget();
+        corrector.reset();
 
-        assertThat(never).isNotDone();
-        assertThat(dropped.onDisk(30)).isEqualTo(30);
+        assertThat(truncation).isNotDone();
+        assertThat(corrector.durableIndex(30)).isEqualTo(30);
     }
 }

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FollowerLogLossDetectorTest {
     @Test
-    void aFollowerFromAnOlderDiskImageCatchesUpWithoutAPush(@TempDir Path directory) throws Exception {
+    void followerFromOlderDiskImageCatchesUpWithoutNewWrites(@TempDir Path directory) throws Exception {
         try (LocalCluster cluster = LocalCluster.of(directory, 3)) {
             Member follower = cluster.follower();
-            Path storage = cluster.storage(follower);
+            Path storage = cluster.dataDirectory(follower);
             Path image = directory.resolve("image");
             cluster.stop(follower);
             try (Stream<Path> files = Files.walk(storage)) {
@@ -30,7 +30,7 @@ class FollowerLogLossDetectorTest {
             cluster.awaitAllPushes(follower);
 
             cluster.stop(follower);
-            WorkingCopy.delete(storage);
+            WorkingCopy.deleteRecursively(storage);
             Files.move(image, storage);
             cluster.start(follower);
 

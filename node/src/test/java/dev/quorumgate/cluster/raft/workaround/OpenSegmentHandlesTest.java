@@ -17,23 +17,23 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class OpenSegmentHandlesTest {
     @Test
-    void keepsDeletedSegmentsOpenUntilTheyAreReleased(@TempDir Path directory) throws IOException {
+    void keepsDeletedSegmentsOpenUntilReleased(@TempDir Path directory) throws IOException {
         for (String name : List.of("log_0-9", "log_inprogress_10", "raft-meta")) {
             Files.createFile(directory.resolve(name));
         }
-        OpenSegmentHandles segments = OpenSegmentHandles.in(directory);
+        OpenSegmentHandles segments = OpenSegmentHandles.open(directory);
         Files.delete(directory.resolve("log_0-9"));
-        assertThat(openFiles(directory)).containsExactlyInAnyOrder("log_0-9 (deleted)", "log_inprogress_10");
+        assertThat(listOpenFiles(directory)).containsExactlyInAnyOrder("log_0-9 (deleted)", "log_inprogress_10");
 
         segments.release();
-        assertThat(openFiles(directory)).isEmpty();
+        assertThat(listOpenFiles(directory)).isEmpty();
     }
 
-    private static List<String> openFiles(Path directory) throws IOException {
+    private static List<String> listOpenFiles(Path directory) throws IOException {
         List<String> names = new ArrayList<>();
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
             for (Path descriptor : descriptors.toList()) {
-                Path file = target(descriptor);
+                Path file = resolveDescriptor(descriptor);
                 if (directory.toRealPath().equals(file.getParent())) {
                     names.add(file.getFileName().toString());
                 }
@@ -42,7 +42,7 @@ class OpenSegmentHandlesTest {
         return names;
     }
 
-    private static Path target(Path descriptor) throws IOException {
+    private static Path resolveDescriptor(Path descriptor) throws IOException {
         try {
             return Files.readSymbolicLink(descriptor);
         } catch (NoSuchFileException e) {

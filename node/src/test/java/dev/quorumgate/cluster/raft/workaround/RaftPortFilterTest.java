@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.raft.workaround;
 
-import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -53,7 +53,7 @@ class RaftPortFilterTest {
     @BeforeEach
     void startFollower(@TempDir Path directory) throws IOException {
         cluster = new LocalCluster(directory, 3);
-        follower = cluster.founders().all().get(0);
+        follower = cluster.initialMembers().members().get(0);
         cluster.start(follower);
     }
 
@@ -65,7 +65,7 @@ class RaftPortFilterTest {
     @Test
     void rejectsTheAdminProtocol() {
         GroupListRequestProto request = GroupListRequestProto.newBuilder()
-                .setRpcRequest(header("n1").setRequestorId(ClientId.randomId().toByteString()))
+                .setRpcRequest(requestHeader("n1").setRequestorId(ClientId.randomId().toByteString()))
                 .build();
 
         assertThatThrownBy(() ->
@@ -75,13 +75,13 @@ class RaftPortFilterTest {
 
     @Test
     void rejectsEntriesForAnotherMember() {
-        assertThatThrownBy(() -> resultOf(send(entries(1, 1).setServerRequest(header("n3")))))
+        assertThatThrownBy(() -> awaitResult(send(appendRequest(1, 1).setServerRequest(requestHeader("n3")))))
                 .hasMessageContaining("this is member n1, not n3");
     }
 
     @Test
-    void acknowledgesRepeatedEntriesOnlyWhenTheyAreOnDisk() throws Exception {
-        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 2)), 1);
+    void acknowledgesResentEntriesOnlyOnceOnDisk() throws Exception {
+        assertAcknowledges(sendWhileLogHangs(appendRequest(1, 2), appendRequest(1, 2)), 1);
     }
 
     /**
@@ -89,15 +89,15 @@ class RaftPortFilterTest {
      * being written.
      */
     @Test
-    void storesAllOfARequestThatOverlapsAPendingOne() throws Exception {
-        assertAcknowledges(sendWhileTheLogHangs(entries(1, 2), entries(1, 4)), 3);
+    void storesAllEntriesOfOverlappingRequests() throws Exception {
+        assertAcknowledges(sendWhileLogHangs(appendRequest(1, 2), appendRequest(1, 4)), 3);
     }
 
     @Test
-    void doesNotCountTheEntriesOfAFormerLeaderAsTheirReplacements() throws Exception {
-        assertAcknowledges(send(entries(1, 3)), 2);
+    void acknowledgesOverwritingEntriesOnlyOnceOnDisk() throws Exception {
+        assertAcknowledges(send(appendRequest(1, 3)), 2);
 
-        assertAcknowledges(sendWhileTheLogHangs(entries(2, 2), entries(2, 2)), 1);
+        assertAcknowledges(sendWhileLogHangs(appendRequest(2, 2), appendRequest(2, 2)), 1);
     }
 
     /**
@@ -105,7 +105,7 @@ class RaftPortFilterTest {
      * the reply to the second request.
      */
     @SuppressWarnings("try") // the log hangs for the duration of the block
-    private CompletableFuture<AppendEntriesReplyProto> sendWhileTheLogHangs(
+    private CompletableFuture<AppendEntriesReplyProto> sendWhileLogHangs(
             AppendEntriesRequestProto.Builder first, AppendEntriesRequestProto.Builder second) throws Exception {
         try (HungLog hung = new HungLog(cluster, follower)) {
             assertPending(send(first));
@@ -122,15 +122,15 @@ class RaftPortFilterTest {
     }
 
     private void assertAcknowledges(CompletableFuture<AppendEntriesReplyProto> reply, long index) throws Exception {
-        assertThat(resultOf(reply).getMatchIndex()).isEqualTo(index);
+        assertThat(awaitResult(reply).getMatchIndex()).isEqualTo(index);
         assertThat(cluster.node(follower).progress().orElseThrow().written())
                 .isEqualTo(new RaftProgress.Stage(index, false));
     }
 
     /** Builds an append request with the first {@code count} entries of a log, all uncommitted. */
-    private static AppendEntriesRequestProto.Builder entries(long term, int count) {
+    private static AppendEntriesRequestProto.Builder appendRequest(long term, int count) {
         AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(header("n1"))
+                .setServerRequest(requestHeader("n1"))
                 .setLeaderTerm(term)
                 .setLeaderCommit(-1);
         for (int index = 0; index < count; index++) {
@@ -142,7 +142,7 @@ class RaftPortFilterTest {
         return request;
     }
 
-    private static RaftRpcRequestProto.Builder header(String recipient) {
+    private static RaftRpcRequestProto.Builder requestHeader(String recipient) {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(ByteString.copyFromUtf8("n2"))
                 .setReplyId(ByteString.copyFromUtf8(recipient))

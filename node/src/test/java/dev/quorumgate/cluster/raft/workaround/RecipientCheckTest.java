@@ -23,73 +23,73 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RecipientCheckTest {
     private static final NodeId SELF = NodeId.of("n3~0123abcd");
 
-    private final List<Object> passed = new ArrayList<>();
-    private final RecordingCall<Object, Object> answered = new RecordingCall<>();
+    private final List<Object> forwarded = new ArrayList<>();
+    private final RecordingCall<Object, Object> recordedCall = new RecordingCall<>();
 
-    static Stream<Object> requestsForThePredecessor() {
+    static Stream<Object> requestsForLostMember() {
         return requestsFor("n3");
     }
 
-    static Stream<Object> ownRequests() {
+    static Stream<Object> requestsForThisMember() {
         return requestsFor(SELF.toString());
     }
 
     @ParameterizedTest
-    @MethodSource("requestsForThePredecessor")
-    void refusesRequestsForAnotherMember(Object request) {
-        ServerCall.Listener<Object> listener = listener();
+    @MethodSource("requestsForLostMember")
+    void rejectsRequestsForAnotherMember(Object request) {
+        ServerCall.Listener<Object> listener = interceptedListener();
 
         listener.onMessage(request);
         listener.onMessage(request);
         listener.onHalfClose();
 
-        assertThat(passed).isEmpty();
-        assertThat(answered.closed).hasSize(1);
-        assertThat(answered.closed.get(0).getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
-        assertThat(answered.closed.get(0).getDescription()).isEqualTo("this is member n3~0123abcd, not n3");
+        assertThat(forwarded).isEmpty();
+        assertThat(recordedCall.closeStatuses).hasSize(1);
+        assertThat(recordedCall.closeStatuses.get(0).getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        assertThat(recordedCall.closeStatuses.get(0).getDescription()).isEqualTo("this is member n3~0123abcd, not n3");
     }
 
     @ParameterizedTest
-    @MethodSource("ownRequests")
+    @MethodSource("requestsForThisMember")
     void acceptsRequestsForThisMember(Object request) {
-        ServerCall.Listener<Object> listener = listener();
+        ServerCall.Listener<Object> listener = interceptedListener();
 
         listener.onMessage(request);
         listener.onHalfClose();
 
-        assertThat(passed).containsExactly(request, "end");
-        assertThat(answered.closed).isEmpty();
+        assertThat(forwarded).containsExactly(request, "end");
+        assertThat(recordedCall.closeStatuses).isEmpty();
     }
 
-    private ServerCall.Listener<Object> listener() {
-        return new RecipientCheck(SELF).interceptCall(answered, new Metadata(), (call, headers) -> next());
+    private ServerCall.Listener<Object> interceptedListener() {
+        return new RecipientCheck(SELF).interceptCall(recordedCall, new Metadata(), (call, headers) -> recordingListener());
     }
 
-    private ServerCall.Listener<Object> next() {
+    private ServerCall.Listener<Object> recordingListener() {
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(Object message) {
-                passed.add(message);
+                forwarded.add(message);
             }
 
             @Override
             public void onHalfClose() {
-                passed.add("end");
+                forwarded.add("end");
             }
         };
     }
 
     private static Stream<Object> requestsFor(String id) {
-        RaftRpcRequestProto meant = RaftRpcRequestProto.newBuilder()
+        RaftRpcRequestProto header = RaftRpcRequestProto.newBuilder()
                 .setReplyId(ByteString.copyFromUtf8(id))
                 .build();
         return Stream.of(
-                AppendEntriesRequestProto.newBuilder().setServerRequest(meant).build(),
-                InstallSnapshotRequestProto.newBuilder().setServerRequest(meant).build(),
-                RequestVoteRequestProto.newBuilder().setServerRequest(meant).build(),
+                AppendEntriesRequestProto.newBuilder().setServerRequest(header).build(),
+                InstallSnapshotRequestProto.newBuilder().setServerRequest(header).build(),
+                RequestVoteRequestProto.newBuilder().setServerRequest(header).build(),
                 StartLeaderElectionRequestProto.newBuilder()
-                        .setServerRequest(meant)
+                        .setServerRequest(header)
                         .build(),
-                ReadIndexRequestProto.newBuilder().setServerRequest(meant).build());
+                ReadIndexRequestProto.newBuilder().setServerRequest(header).build());
     }
 }

@@ -9,8 +9,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** A fake gRPC server call for the Raft port that records its responses and closing status. */
 final class RecordingCall<Q, A> extends ServerCall<Q, A> {
-    final List<A> sent = new ArrayList<>();
-    final List<Status> closed = new ArrayList<>();
+    final List<A> responses = new ArrayList<>();
+    final List<Status> closeStatuses = new ArrayList<>();
 
     @Override
     public void request(int messages) {}
@@ -20,12 +20,12 @@ final class RecordingCall<Q, A> extends ServerCall<Q, A> {
 
     @Override
     public void sendMessage(A message) {
-        sent.add(message);
+        responses.add(message);
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-        closed.add(status);
+        closeStatuses.add(status);
     }
 
     @Override

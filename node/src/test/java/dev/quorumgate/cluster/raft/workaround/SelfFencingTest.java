@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.ELECTION_TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
-import static dev.quorumgate.cluster.raft.LocalCluster.resultOf;
+import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -33,49 +33,49 @@ class SelfFencingTest {
     }
 
     @Test
-    void aLeaderThatStepsAsideIsReplacedAndFollows() throws Exception {
-        Member former = cluster.leader();
+    void fencedLeaderIsReplacedAndKeepsReplicating() throws Exception {
+        Member formerLeader = cluster.leader();
         Member follower = cluster.follower();
 
-        cluster.stepAside(former);
+        cluster.fence(formerLeader);
 
-        assertThat(resultOf(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
-        assertThat(cluster.leader()).isNotEqualTo(former);
-        cluster.awaitAllPushes(former);
-        assertThatThrownBy(() -> cluster.readOf(former)).hasMessageContaining("has taken itself out of service");
+        assertThat(awaitResult(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(cluster.leader()).isNotEqualTo(formerLeader);
+        cluster.awaitAllPushes(formerLeader);
+        assertThatThrownBy(() -> cluster.readGroupCount(formerLeader)).hasMessageContaining("has taken itself out of service");
 
-        cluster.comeBack(former);
-        assertThat(cluster.readOf(former)).isEqualTo(cluster.pushes());
+        cluster.unfence(formerLeader);
+        assertThat(cluster.readGroupCount(formerLeader)).isEqualTo(cluster.pushCount());
     }
 
     @Test
-    void aFollowerThatIsAsideNeverStandsForElection() throws Exception {
+    void fencedFollowerNeverStartsElection() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
         cluster.push();
         Member leader = cluster.leader();
-        Member aside =
-                cluster.members().without(leader).without(lagging).voters().get(0);
-        long term = cluster.statusOf(aside).term();
+        Member fenced =
+                cluster.members().withoutMember(leader).withoutMember(lagging).voters().get(0);
+        long term = cluster.statusOf(fenced).term();
 
         // Of the two survivors, only the fenced member has a log recent enough to win an election.
-        cluster.stepAside(aside);
+        cluster.fence(fenced);
         cluster.stop(leader);
         cluster.start(lagging);
 
         await().during(ELECTION_TIMEOUT.multipliedBy(3))
                 .atMost(TIMEOUT)
-                .until(() -> cluster.statusOf(aside).term() == term);
-        cluster.comeBack(aside);
-        assertThat(cluster.readOf(lagging)).isEqualTo(cluster.pushes());
+                .until(() -> cluster.statusOf(fenced).term() == term);
+        cluster.unfence(fenced);
+        assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
     }
 
     @Test
-    void aFollowerThatIsAsideCompletesTheQuorum() throws Exception {
+    void fencedFollowerCountsTowardQuorum() throws Exception {
         List<Member> followers = cluster.followers();
         long term = cluster.statusOf(cluster.leader()).term();
 
-        cluster.stepAside(followers.get(0));
+        cluster.fence(followers.get(0));
         cluster.stop(followers.get(1));
 
         cluster.push();

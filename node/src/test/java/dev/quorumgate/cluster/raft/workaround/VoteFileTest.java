@@ -35,17 +35,17 @@ class VoteFileTest {
     private long term;
 
     @BeforeEach
-    void runOnce() throws Exception {
-        try (TestNode node = start()) {
+    void initializeDataDirectory() throws Exception {
+        try (TestNode node = startNode()) {
             node.append(TestPushes.put(TestPushes.key("a"))).get();
             term = node.status().term();
         }
     }
 
     @Test
-    void anElectionWaitsUntilItsTermIsOnDisk() throws Exception {
-        Path obstacle = Files.createDirectory(current().resolve("raft-meta.next"));
-        try (TestNode node = start()) {
+    void electionWaitsUntilTermIsOnDisk() throws Exception {
+        Path obstacle = Files.createDirectory(raftMetadataDirectory().resolve("raft-meta.next"));
+        try (TestNode node = startNode()) {
             await().until(() -> node.status().term() > term);
             assertThat(node.status().role()).isEqualTo(RaftStatus.Role.CANDIDATE);
             assertThat(storedTerm()).isEqualTo(term);
@@ -58,9 +58,9 @@ class VoteFileTest {
     }
 
     @Test
-    void aNodeThatWaitsForItsDiskCanBeStopped() throws Exception {
-        Files.createDirectory(current().resolve("raft-meta.next"));
-        try (TestNode node = start()) {
+    void nodeCanShutDownWhileVoteWriteIsBlocked() throws Exception {
+        Files.createDirectory(raftMetadataDirectory().resolve("raft-meta.next"));
+        try (TestNode node = startNode()) {
             await().until(() -> node.status().term() > term);
         }
 
@@ -68,39 +68,39 @@ class VoteFileTest {
     }
 
     @Test
-    void aNodeWithAnEmptiedFileContinuesInAMuchLaterTerm() throws Exception {
-        Files.write(current().resolve("raft-meta"), new byte[0]);
+    void nodeWithEmptyVoteFileRestartsInMuchLaterTerm() throws Exception {
+        Files.write(raftMetadataDirectory().resolve("raft-meta"), new byte[0]);
         RaftDirectory directory = RaftDirectory.of(storage, CLUSTER.toString());
-        assertThat(directory.missing(true)).isEmpty();
-        directory.prepare(); // as for a data directory from an early version
+        assertThat(directory.describeMissingFiles(true)).isEmpty();
+        directory.prepareForFirstStartup(); // as for a data directory from an early version
 
-        try (TestNode node = start()) {
+        try (TestNode node = startNode()) {
             assertThat(node.read().byKey().size()).isEqualTo(1);
             assertThat(storedTerm()).isGreaterThan(term + VoteFileRepair.SKIPPED_TERMS);
         }
     }
 
     @Test
-    void aDelayedVoteDoesNotReplaceThatOfALaterTerm() throws Exception {
-        VoteFile file = new VoteFile(current().resolve(VoteFile.NAME), RaftStorageMetadata.getDefault(), () -> false);
+    void delayedVoteDoesNotOverwriteVoteOfLaterTerm() throws Exception {
+        VoteFile file = new VoteFile(raftMetadataDirectory().resolve(VoteFile.FILE_NAME), RaftStorageMetadata.getDefault(), () -> false);
 
         file.persist(RaftStorageMetadata.valueOf(term + 2, RaftPeerId.valueOf("rival")));
         file.persist(RaftStorageMetadata.valueOf(term + 1, RaftPeerId.valueOf("self")));
         file.persist(RaftStorageMetadata.valueOf(term + 2, null));
 
         assertThat(storedTerm()).isEqualTo(term + 2);
-        assertThat(current().resolve(VoteFile.NAME)).content().contains("votedFor=rival");
+        assertThat(raftMetadataDirectory().resolve(VoteFile.FILE_NAME)).content().contains("votedFor=rival");
     }
 
-    private TestNode start() throws IOException {
+    private TestNode startNode() throws IOException {
         return TestNode.start(storage, CLUSTER, 20_000);
     }
 
     private long storedTerm() throws IOException {
-        return OfflineRaftStorage.in(storage, CLUSTER.toString()).term().orElseThrow();
+        return OfflineRaftStorage.of(storage, CLUSTER.toString()).readTerm().orElseThrow();
     }
 
-    private Path current() {
+    private Path raftMetadataDirectory() {
         return storage.resolve("raft/" + CLUSTER + "/current");
     }
 }

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class WorkaroundsPageTest {
     private static final Path PAGE = Path.of("../docs/internals/ratis-workarounds.md");
     private static final Path CLASSES = Path.of("src/main/java/dev/quorumgate/cluster/raft/workaround");
-    private static final Pattern TEST = Pattern.compile("`(\\w+Test)(?:\\.(\\w+))?`");
+    private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+Test)(?:\\.(\\w+))?`");
 
     @Test
-    void eachClassOfThePackageHasARow() throws IOException {
+    void documentsEveryWorkaroundClass() throws IOException {
         String page = Files.readString(PAGE);
 
         assertThat(sourcesIn(CLASSES).map(WorkaroundsPageTest::className).filter(name -> !name.equals("package-info")))
@@ -30,26 +30,26 @@ class WorkaroundsPageTest {
     }
 
     @Test
-    void eachTestOnThePageExists() throws IOException {
+    void everyReferencedTestExists() throws IOException {
         List<Path> tests = Stream.concat(
                         sourcesIn(Path.of("src/test/java")), sourcesIn(Path.of("../cluster-tests/src/test/java")))
                 .toList();
 
-        for (Matcher named = TEST.matcher(Files.readString(PAGE)); named.find(); ) {
+        for (Matcher reference = TEST_REFERENCE.matcher(Files.readString(PAGE)); reference.find(); ) {
             Optional<Path> source = tests.stream()
-                    .filter(file -> className(file).equals(named.group(1)))
+                    .filter(file -> className(file).equals(reference.group(1)))
                     .findAny();
-            assertThat(source).as(named.group()).isPresent();
-            if (named.group(2) != null) {
+            assertThat(source).as(reference.group()).isPresent();
+            if (reference.group(2) != null) {
                 assertThat(Files.readString(source.orElseThrow()))
-                        .as(named.group())
-                        .contains("void " + named.group(2) + "(");
+                        .as(reference.group())
+                        .contains("void " + reference.group(2) + "(");
             }
         }
     }
 
     @Test
-    void thePageIsAboutTheVersionInUse() throws IOException {
+    void documentedRatisVersionMatchesPom() throws IOException {
         Matcher version =
                 Pattern.compile("<ratis.version>(.+)</ratis.version>").matcher(Files.readString(Path.of("../pom.xml")));
 

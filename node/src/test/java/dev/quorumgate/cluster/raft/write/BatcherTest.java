@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class BatcherTest {
     /** A batch that the batcher has sent, with the result future that the test completes. */
-    private record Sent(Proposal proposal, CompletableFuture<ProposeResult> result) {
+    private record SentBatch(Proposal proposal, CompletableFuture<ProposeResult> result) {
         int size() throws IOException {
             return CommandCodec.decode(0, ByteBuffer.wrap(proposal.entry()))
                     .commands()
@@ -64,8 +64,8 @@ class BatcherTest {
 
     private static final int COMMAND_BYTES_MAX = 1000;
 
-    private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
-    private Batcher batcher = batcher(Duration.ofSeconds(30));
+    private final BlockingQueue<SentBatch> sent = new LinkedBlockingQueue<>();
+    private Batcher batcher = newBatcher(Duration.ofSeconds(30));
 
     @AfterEach
     void close() {
@@ -73,23 +73,23 @@ class BatcherTest {
     }
 
     @Test
-    void sendsASingleCommandAtOnce() throws Exception {
+    void sendsSingleCommandImmediately() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
-        next().accept();
+        awaitNextBatch().accept();
 
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void refusesCommandsWhileAnotherClusterClaimsTheNode() {
+    void rejectsCommandsWhileNodeBelongsToAnotherCluster() {
         batcher.close();
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofSeconds(30),
                 SuspendAwareInstant::now,
                 () -> Optional.of("claimed"),
-                sending(this::send));
+                senderOf(this::send));
 
         assertThat(batcher.append(delete("a")))
                 .failsWithin(Duration.ofSeconds(60))
@@ -101,53 +101,53 @@ class BatcherTest {
     }
 
     @Test
-    void sendsABatchAgainWhenItsAttemptIsOverdue() throws Exception {
+    void retriesBatchAfterAttemptTimesOut() throws Exception {
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
-        AtomicInteger sweeps = new AtomicInteger();
+        AtomicInteger checks = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, new OnlySending() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, new StubSender() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
-                Sent attempt = new Sent(proposal, new CompletableFuture<>());
+                SentBatch attempt = new SentBatch(proposal, new CompletableFuture<>());
                 sent.add(attempt);
                 return attempt.result();
             }
 
             @Override
-            public void endOverdue(CompletableFuture<ProposeResult> attempt) {
+            public void timeOutAttempt(CompletableFuture<ProposeResult> attempt) {
                 attempt.complete(new ProposeResult.Unknown("overdue"));
             }
 
             @Override
-            public void check() {
-                sweeps.incrementAndGet();
+            public void abortStaleAttempts() {
+                checks.incrementAndGet();
             }
         });
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
-        Sent first = next();
-        await().until(() -> sweeps.get() >= 2);
+        SentBatch first = awaitNextBatch();
+        await().until(() -> checks.get() >= 2);
         assertThat(first.result()).isNotDone();
 
-        now.set(new SuspendAwareInstant(0, RaftSettings.TRY_TIMEOUT.toMillis()));
+        now.set(new SuspendAwareInstant(0, RaftSettings.ATTEMPT_TIMEOUT.toMillis()));
 
-        Sent second = next();
+        SentBatch second = awaitNextBatch();
         second.accept();
         assertThat(second.proposal().id()).isEqualTo(first.proposal().id());
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void sendsADeferredCommandAgainInANewBatch() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void retriesDeferredCommandInNewBatch() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         CompletableFuture<Outcome> light = batcher.append(delete("light"));
         CompletableFuture<Outcome> heavy = batcher.append(delete("heavy"));
-        underWay.get(0).accept();
-        Sent first = next();
+        inFlight.get(0).accept();
+        SentBatch first = awaitNextBatch();
 
         first.accept(List.of(Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Deferred()));
-        Sent second = next();
+        SentBatch second = awaitNextBatch();
         second.accept(List.of(new Outcome.Deferred()));
-        Sent third = next();
+        SentBatch third = awaitNextBatch();
 
         assertThat(light.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         assertThat(heavy).isNotDone();
@@ -159,67 +159,67 @@ class BatcherTest {
     }
 
     @Test
-    void batchesCommandsThatArriveMeanwhile() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void batchesCommandsQueuedBehindInFlightBatches() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             waiting.add(batcher.append(delete("waiting" + i)));
         }
         assertThat(sent).isEmpty();
 
-        underWay.get(0).accept();
-        Sent together = next();
+        inFlight.get(0).accept();
+        SentBatch batch = awaitNextBatch();
 
-        assertThat(together.size()).isEqualTo(1 + 50);
-        together.accept();
-        for (CompletableFuture<Outcome> each : waiting) {
-            assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(batch.size()).isEqualTo(1 + 50);
+        batch.accept();
+        for (CompletableFuture<Outcome> outcome : waiting) {
+            assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         }
     }
 
     @Test
-    void givesEachCommandItsOwnResult() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void returnsSeparateOutcomeForEachCommand() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         CompletableFuture<Outcome> first = batcher.append(delete("a"));
         CompletableFuture<Outcome> second = batcher.append(delete("b"));
 
-        underWay.get(0).accept();
-        next().accept(List.of(Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0)));
+        inFlight.get(0).accept();
+        awaitNextBatch().accept(List.of(Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0)));
 
         assertThat(first.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         assertThat(second.get(60, TimeUnit.SECONDS)).isEqualTo(new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0));
     }
 
     @Test
-    void sendsAgainWithTheSameIdsWhenTheOutcomeIsUnknown() throws Exception {
+    void retriesWithSameIdsIfOutcomeIsUnknown() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
-        Sent first = next();
+        SentBatch first = awaitNextBatch();
         first.result.complete(new ProposeResult.Unknown("the leader went away"));
-        Sent second = next();
+        SentBatch second = awaitNextBatch();
         second.result.completeExceptionally(new IllegalStateException("broken"));
-        Sent third = next();
+        SentBatch third = awaitNextBatch();
         third.accept();
 
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
-        for (Sent again : List.of(second, third)) {
-            assertThat(again.proposal.id().callId())
+        for (SentBatch retry : List.of(second, third)) {
+            assertThat(retry.proposal.id().callId())
                     .isEqualTo(first.proposal.id().callId());
-            assertThat(again.proposal.id().clientId())
+            assertThat(retry.proposal.id().clientId())
                     .isEqualTo(first.proposal.id().clientId());
-            assertThat(again.proposal.entry()).isEqualTo(first.proposal.entry());
+            assertThat(retry.proposal.entry()).isEqualTo(first.proposal.entry());
         }
     }
 
     @Test
-    void nothingIsStoredWhenEveryAttemptWasRefused() {
+    void reportsNotAppendedIfAllAttemptsAreRejected() {
         batcher.close();
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofMillis(100),
                 SuspendAwareInstant::now,
                 Optional::empty,
-                sending((proposal, timeout) ->
+                senderOf((proposal, timeout) ->
                         CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader"))));
 
         // A command that times out while it is being sent gets an unknown outcome.
@@ -230,27 +230,27 @@ class BatcherTest {
     }
 
     @Test
-    void failsFastWhenThereHasBeenNoLeaderForLong() {
+    void failsFastAfterLongPeriodWithoutLeader() {
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
-        AtomicInteger tries = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, new OnlySending() {
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, new StubSender() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
-                tries.incrementAndGet();
+                attempts.incrementAndGet();
                 return CompletableFuture.completedFuture(new ProposeResult.NotAppended("no leader"));
             }
 
             @Override
-            public Duration leaderless() {
+            public Duration timeWithoutLeader() {
                 return Duration.ofMinutes(1);
             }
         });
 
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
         now.set(new SuspendAwareInstant(0, 999));
-        int before = tries.get();
-        await().until(() -> tries.get() > before + 1);
+        int before = attempts.get();
+        await().until(() -> attempts.get() > before + 1);
         assertThat(outcome).isNotDone();
         now.set(new SuspendAwareInstant(0, 1000));
 
@@ -260,15 +260,15 @@ class BatcherTest {
     }
 
     @Test
-    void theOutcomeIsUnknownWhenOneAttemptMayHaveBeenStored() {
+    void outcomeIsUnknownIfAnyAttemptMayHaveBeenStored() {
         batcher.close();
-        batcher = batcher(Duration.ofMillis(300));
+        batcher = newBatcher(Duration.ofMillis(300));
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
         await().until(() -> {
-            Sent each = sent.poll();
-            if (each != null) {
-                each.result.complete(
+            SentBatch batch = sent.poll();
+            if (batch != null) {
+                batch.result.complete(
                         sent.isEmpty() ? new ProposeResult.Unknown("lost") : new ProposeResult.NotAppended("no"));
             }
             return outcome.isDone();
@@ -278,9 +278,9 @@ class BatcherTest {
     }
 
     @Test
-    void theOutcomeIsUnknownWhileTheFirstAttemptRuns() {
+    void outcomeIsUnknownIfCommandTimesOutInFlight() {
         batcher.close();
-        batcher = batcher(Duration.ofMillis(100));
+        batcher = newBatcher(Duration.ofMillis(100));
 
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
@@ -290,8 +290,8 @@ class BatcherTest {
     @Test
     void timesOutCommandsThatWereNeverSent() throws Exception {
         batcher.close();
-        batcher = batcher(Duration.ofMillis(100));
-        fillThePipe();
+        batcher = newBatcher(Duration.ofMillis(100));
+        fillPipeline();
 
         CompletableFuture<Outcome> outcome = batcher.append(delete("late"));
 
@@ -299,16 +299,16 @@ class BatcherTest {
     }
 
     @Test
-    void continuesAfterABatchTimedOut() throws Exception {
+    void acceptsNewCommandsAfterBatchTimeout() throws Exception {
         batcher.close();
-        batcher = batcher(Duration.ofSeconds(3));
-        List<Sent> underWay = fillThePipe();
+        batcher = newBatcher(Duration.ofSeconds(3));
+        List<SentBatch> inFlight = fillPipeline();
         CompletableFuture<Outcome> late = batcher.append(delete("late"));
         assertThatThrownBy(late::join).hasCauseInstanceOf(NotAppendedException.class);
 
-        underWay.forEach(each -> each.result.complete(new ProposeResult.Unknown("too late")));
+        inFlight.forEach(each -> each.result.complete(new ProposeResult.Unknown("too late")));
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
-        next().accept();
+        awaitNextBatch().accept();
 
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
@@ -319,27 +319,27 @@ class BatcherTest {
     @Test
     void neverRetriesACommandReportedAsNotStored() throws Exception {
         batcher.close();
-        batcher = batcher(Duration.ofSeconds(6));
-        List<Sent> underWay = fillThePipe();
+        batcher = newBatcher(Duration.ofSeconds(6));
+        List<SentBatch> inFlight = fillPipeline();
         CompletableFuture<Outcome> early = batcher.append(delete("early"));
         await().pollDelay(Duration.ofSeconds(4)).until(() -> true);
         CompletableFuture<Outcome> late = batcher.append(delete("late"));
-        underWay.forEach(each -> each.result.complete(new ProposeResult.NotAppended("no leader")));
+        inFlight.forEach(each -> each.result.complete(new ProposeResult.NotAppended("no leader")));
 
         while (!early.isDone()) {
-            Sent next = sent.poll(10, TimeUnit.MILLISECONDS);
+            SentBatch next = sent.poll(10, TimeUnit.MILLISECONDS);
             if (next != null) {
                 next.result.complete(new ProposeResult.NotAppended("no leader"));
             }
         }
-        Sent next = next();
+        SentBatch next = awaitNextBatch();
         List<Command> commands =
                 CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry())).commands();
         while (commands.contains(delete("early"))) {
             // The command was in flight when it timed out, so its outcome is unknown.
             assertThatThrownBy(early::join).hasCauseInstanceOf(OutcomeUnknownException.class);
             next.result.complete(new ProposeResult.NotAppended("no leader"));
-            next = next();
+            next = awaitNextBatch();
             commands = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
                     .commands();
         }
@@ -352,31 +352,31 @@ class BatcherTest {
     /** The client that cancelled the command may have sent a newer push through another node. */
     @Test
     void dropsACancelledCommandBeforeSending() throws Exception {
-        List<Sent> underWay = fillThePipe();
+        List<SentBatch> inFlight = fillPipeline();
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<Outcome> abandoned = batcher.append(delete("abandoned"), isWanted::get);
         CompletableFuture<Outcome> other = batcher.append(delete("other"));
         isWanted.set(false);
 
-        underWay.get(0).accept();
-        Sent next = next();
+        inFlight.get(0).accept();
+        SentBatch next = awaitNextBatch();
         next.accept();
 
         assertThatThrownBy(abandoned::join).hasCauseInstanceOf(CommandAbandonedException.class);
         assertThat(other.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
-        assertThat(commands(next)).containsExactly(delete("pipe"), delete("other"));
+        assertThat(decodeCommands(next)).containsExactly(delete("pipe"), delete("other"));
     }
 
     @Test
-    void dropsACancelledCommandAfterALeaderRefusedIt() throws Exception {
+    void dropsCancelledCommandAfterRejectedAttempt() throws Exception {
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<Outcome> abandoned = batcher.append(delete("abandoned"), isWanted::get);
-        Sent first = next();
+        SentBatch first = awaitNextBatch();
         isWanted.set(false);
         first.result.complete(new ProposeResult.NotAppended("no leader"));
 
         assertThatThrownBy(abandoned::join).hasCauseInstanceOf(CommandAbandonedException.class);
-        assertGoesOnWithTheNext();
+        assertNextCommandSentAlone();
     }
 
     /**
@@ -386,34 +386,34 @@ class BatcherTest {
     void doesNotRetryACancelledBatch() throws Exception {
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<Outcome> abandoned = batcher.append(delete("abandoned"), isWanted::get);
-        Sent first = next();
+        SentBatch first = awaitNextBatch();
         isWanted.set(false);
         first.result.complete(new ProposeResult.Unknown("the leader went away"));
 
         assertThatThrownBy(abandoned::join)
                 .hasCauseInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("the leader went away");
-        assertGoesOnWithTheNext();
+        assertNextCommandSentAlone();
     }
 
     /** A retry for the batch's remaining clients must not store a cancelled push after newer pushes. */
     @Test
-    void retriesABatchWithoutItsCancelledCommands() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void retryOmitsCancelledCommands() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         AtomicBoolean isWanted = new AtomicBoolean(true);
         CompletableFuture<Outcome> abandoned = batcher.append(delete("abandoned"), isWanted::get);
         CompletableFuture<Outcome> other = batcher.append(delete("other"));
-        underWay.get(0).accept();
+        inFlight.get(0).accept();
 
-        Sent first = next();
+        SentBatch first = awaitNextBatch();
         isWanted.set(false);
         first.result.complete(new ProposeResult.Unknown("the leader went away"));
-        Sent second = next();
+        SentBatch second = awaitNextBatch();
         second.accept();
 
         assertThat(second.proposal.id().callId()).isEqualTo(first.proposal.id().callId());
-        assertThat(commands(first)).containsExactly(delete("pipe"), delete("abandoned"), delete("other"));
-        assertThat(commands(second))
+        assertThat(decodeCommands(first)).containsExactly(delete("pipe"), delete("abandoned"), delete("other"));
+        assertThat(decodeCommands(second))
                 .hasSize(3)
                 .contains(delete("pipe"), delete("other"))
                 .doesNotContain(delete("abandoned"));
@@ -422,49 +422,49 @@ class BatcherTest {
     }
 
     @Test
-    void dropsCommandsThatExpiredDuringAPause() throws Exception {
+    void dropsCommandsThatTimedOutDuringMachineSuspend() throws Exception {
         batcher.close();
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         batcher =
-                new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, sending(this::send));
-        CompletableFuture<Outcome> refused = batcher.append(delete("refused"));
-        Sent first = next();
+                new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(30), now::get, Optional::empty, senderOf(this::send));
+        CompletableFuture<Outcome> rejected = batcher.append(delete("refused"));
+        SentBatch first = awaitNextBatch();
         CompletableFuture<Outcome> unknown = batcher.append(delete("unknown"));
-        Sent second = next();
+        SentBatch second = awaitNextBatch();
 
         // The monotonic clock stops while the machine is suspended.
         now.set(new SuspendAwareInstant(0, 60_000));
         first.result.complete(new ProposeResult.NotAppended("no leader"));
         second.result.complete(new ProposeResult.Unknown("the leader went away"));
 
-        assertThatThrownBy(refused::join).isInstanceOf(CompletionException.class);
+        assertThatThrownBy(rejected::join).isInstanceOf(CompletionException.class);
         assertThatThrownBy(unknown::join).hasCauseInstanceOf(OutcomeUnknownException.class);
-        assertGoesOnWithTheNext();
+        assertNextCommandSentAlone();
     }
 
     @Test
-    void theOutcomeIsUnknownWhenTheReplyIsDamaged() throws Exception {
+    void outcomeIsUnknownIfReplyIsMalformed() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
-        next().accept(List.of());
+        awaitNextBatch().accept(List.of());
 
         assertThatThrownBy(outcome::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         CompletableFuture<Outcome> another = batcher.append(delete("b"));
-        next().accept();
+        awaitNextBatch().accept();
         assertThat(another.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void continuesAfterSendingThrows() {
+    void retriesIfSenderThrows() {
         batcher.close();
-        AtomicInteger tries = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         batcher = new Batcher(
                 COMMAND_BYTES_MAX,
                 Duration.ofSeconds(30),
                 SuspendAwareInstant::now,
                 Optional::empty,
-                sending((proposal, timeout) -> {
-                    if (tries.incrementAndGet() <= 3) {
+                senderOf((proposal, timeout) -> {
+                    if (attempts.incrementAndGet() <= 3) {
                         throw new IllegalStateException("broken");
                     }
                     return CompletableFuture.completedFuture(
@@ -475,14 +475,14 @@ class BatcherTest {
     }
 
     @Test
-    void refusesCommandsWhenTheQueueIsFull() {
+    void fullQueueRejectsLargeCommandsButAdmitsSmallCommands() {
         batcher.close();
         batcher = new Batcher(
                 1 << 20,
                 Duration.ofSeconds(30),
                 SuspendAwareInstant::now,
                 Optional::empty,
-                sending((proposal, timeout) -> new CompletableFuture<>()));
+                senderOf((proposal, timeout) -> new CompletableFuture<>()));
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(1_000_000));
 
         CompletableFuture<Outcome> tooMany = Stream.generate(() -> batcher.append(large))
@@ -501,7 +501,7 @@ class BatcherTest {
     }
 
     @Test
-    void refusesACommandThatExceedsTheLogsLimit() {
+    void rejectsOversizedCommand() {
         Command large = TestPushes.failure(TestPushes.key("a"), "x".repeat(COMMAND_BYTES_MAX));
 
         assertThatThrownBy(() -> batcher.append(large).join()).hasCauseInstanceOf(CommandTooLargeException.class);
@@ -513,41 +513,41 @@ class BatcherTest {
      * batch.
      */
     @Test
-    void acceptsEntriesOfMixedFormats() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void batchesCommandsOfDifferentLogFormatsTogether() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         List<Command> commands = List.of(delete("a"), new Command.Wipe(), delete("b"));
         List<CompletableFuture<Outcome>> outcomes =
                 commands.stream().map(batcher::append).toList();
 
-        underWay.get(0).accept();
-        Sent next = next();
+        inFlight.get(0).accept();
+        SentBatch next = awaitNextBatch();
         next.accept();
 
         assertThat(CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
                         .commands())
                 .containsSubsequence(commands);
-        for (CompletableFuture<Outcome> each : outcomes) {
-            assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+        for (CompletableFuture<Outcome> outcome : outcomes) {
+            assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         }
     }
 
     /** The other commands in the batch must not wait for the unreadable command to time out. */
     @Test
-    void isolatesTheCommandThatTheLeaderCannotRead() throws Exception {
-        List<Sent> underWay = fillThePipe();
+    void unreadableCommandDoesNotFailRestOfBatch() throws Exception {
+        List<SentBatch> inFlight = fillPipeline();
         List<CompletableFuture<Outcome>> readable = List.of(batcher.append(delete("a")), batcher.append(delete("b")));
         CompletableFuture<Outcome> unreadable = batcher.append(delete("unreadable"));
         CompletableFuture<Outcome> last = batcher.append(delete("c"));
-        underWay.forEach(each ->
-                each.result.complete(new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED)))));
+        inFlight.forEach(pending ->
+                pending.result.complete(new ProposeResult.Applied(OutcomeCodec.encode(List.of(Outcome.ACCEPTED)))));
 
         await().until(() -> {
-            Sent next = sent.poll();
+            SentBatch next = sent.poll();
             if (next != null) {
-                boolean holdsIt = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
+                boolean hasUnreadable = CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
                         .commands()
                         .contains(delete("unreadable"));
-                if (holdsIt) {
+                if (hasUnreadable) {
                     next.result.complete(new ProposeResult.Unreadable("the leader, n1, cannot read it"));
                 } else {
                     next.accept();
@@ -559,29 +559,29 @@ class BatcherTest {
         assertThatThrownBy(unreadable::join)
                 .hasCauseInstanceOf(NotAppendedException.class)
                 .hasMessageContaining("the leader, n1, cannot read it");
-        for (CompletableFuture<Outcome> each : readable) {
-            assertThat(each.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+        for (CompletableFuture<Outcome> pending : readable) {
+            assertThat(pending.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         }
         assertThat(last.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     /** A previous leader may have stored the batch that the current leader cannot read. */
     @Test
-    void reportsAnUnknownOutcomeRatherThanAnUnreadableCommand() throws Exception {
+    void keepsRetryingUnreadableBatchAfterUnknownOutcome() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("a"));
 
-        next().result.complete(new ProposeResult.Unknown("the leader went away"));
-        next().result.complete(new ProposeResult.Unreadable("the next one cannot read it"));
-        next().accept();
+        awaitNextBatch().result.complete(new ProposeResult.Unknown("the leader went away"));
+        awaitNextBatch().result.complete(new ProposeResult.Unreadable("the next one cannot read it"));
+        awaitNextBatch().accept();
 
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
-    void aCommandWaitsBeyondItsTimeoutWhileOthersAreStored() throws Exception {
+    void queuedCommandsDoNotTimeOutWhileBatchesAreStored() throws Exception {
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, sending(this::send));
+        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, senderOf(this::send));
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 1200; i++) {
             outcomes.add(batcher.append(delete("a")));
@@ -589,7 +589,7 @@ class BatcherTest {
 
         int batches = 0;
         for (int accepted = 0; accepted < outcomes.size(); batches++) {
-            Sent next = next();
+            SentBatch next = awaitNextBatch();
             now.set(now.get().minus(Duration.ofSeconds(-2)));
             next.accept();
             accepted += next.size();
@@ -601,7 +601,7 @@ class BatcherTest {
     }
 
     @Test
-    void withdrawsAnAttemptWhoseCommandsHaveTimedOut() {
+    void cancelsAttemptWhoseCommandsTimedOut() {
         CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
         batcher.close();
         batcher = new Batcher(
@@ -609,14 +609,14 @@ class BatcherTest {
                 Duration.ofMillis(500),
                 SuspendAwareInstant::now,
                 Optional::empty,
-                new OnlySending() {
+                new StubSender() {
                     @Override
                     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                         return attempt;
                     }
 
                     @Override
-                    public void withdraw(CompletableFuture<ProposeResult> late) {
+                    public void cancelAttempt(CompletableFuture<ProposeResult> late) {
                         late.cancel(false);
                     }
                 });
@@ -628,21 +628,21 @@ class BatcherTest {
     }
 
     @Test
-    void refusesCommandsAfterClose() throws Exception {
-        CompletableFuture<Outcome> underWay = batcher.append(delete("a"));
-        next();
+    void rejectsCommandsAfterClose() throws Exception {
+        CompletableFuture<Outcome> inFlight = batcher.append(delete("a"));
+        awaitNextBatch();
 
         batcher.close();
 
-        assertThatThrownBy(underWay::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(inFlight::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThatThrownBy(() -> batcher.append(delete("b")).join()).hasCauseInstanceOf(NotAppendedException.class);
     }
 
     /** Asserts that a new command is sent and accepted, with no earlier command in its batch. */
-    private void assertGoesOnWithTheNext() throws Exception {
+    private void assertNextCommandSentAlone() throws Exception {
         CompletableFuture<Outcome> outcome = batcher.append(delete("next"));
-        Sent next = next();
-        assertThat(commands(next)).containsExactly(delete("next"));
+        SentBatch next = awaitNextBatch();
+        assertThat(decodeCommands(next)).containsExactly(delete("next"));
         next.accept();
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
@@ -651,37 +651,37 @@ class BatcherTest {
      * Appends commands until the in-flight limit is reached, and returns the in-flight batches. The last command stays
      * queued, and starts the next batch.
      */
-    private List<Sent> fillThePipe() throws InterruptedException {
-        List<Sent> underWay = new ArrayList<>();
+    private List<SentBatch> fillPipeline() throws InterruptedException {
+        List<SentBatch> inFlight = new ArrayList<>();
         while (true) {
             batcher.append(delete("pipe")).exceptionally(failure -> Outcome.ACCEPTED);
-            Sent next = sent.poll(underWay.size() < 2 ? 60_000 : 200, TimeUnit.MILLISECONDS);
+            SentBatch next = sent.poll(inFlight.size() < 2 ? 60_000 : 200, TimeUnit.MILLISECONDS);
             if (next == null) {
-                return underWay;
+                return inFlight;
             }
-            underWay.add(next);
+            inFlight.add(next);
         }
     }
 
-    private Sent next() throws InterruptedException {
-        Sent next = sent.poll(60, TimeUnit.SECONDS);
+    private SentBatch awaitNextBatch() throws InterruptedException {
+        SentBatch next = sent.poll(60, TimeUnit.SECONDS);
         assertThat(next).as("a batch that is sent").isNotNull();
         return next;
     }
 
     /** A stub sender whose attempts complete only when the test completes them. */
-    private abstract static class OnlySending implements Batcher.Sender {
+    private abstract static class StubSender implements Batcher.Sender {
         @Override
-        public void withdraw(CompletableFuture<ProposeResult> attempt) {}
+        public void cancelAttempt(CompletableFuture<ProposeResult> attempt) {}
 
         @Override
-        public void endOverdue(CompletableFuture<ProposeResult> attempt) {}
+        public void timeOutAttempt(CompletableFuture<ProposeResult> attempt) {}
 
         @Override
-        public void check() {}
+        public void abortStaleAttempts() {}
 
         @Override
-        public Duration leaderless() {
+        public Duration timeWithoutLeader() {
             return Duration.ZERO;
         }
 
@@ -696,8 +696,8 @@ class BatcherTest {
         }
     }
 
-    private static Batcher.Sender sending(BiFunction<Proposal, Duration, CompletableFuture<ProposeResult>> send) {
-        return new OnlySending() {
+    private static Batcher.Sender senderOf(BiFunction<Proposal, Duration, CompletableFuture<ProposeResult>> send) {
+        return new StubSender() {
             @Override
             public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                 return send.apply(proposal, timeout);
@@ -705,17 +705,17 @@ class BatcherTest {
         };
     }
 
-    private Batcher batcher(Duration timeout) {
-        return new Batcher(COMMAND_BYTES_MAX, timeout, SuspendAwareInstant::now, Optional::empty, sending(this::send));
+    private Batcher newBatcher(Duration timeout) {
+        return new Batcher(COMMAND_BYTES_MAX, timeout, SuspendAwareInstant::now, Optional::empty, senderOf(this::send));
     }
 
     private CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
-        sent.add(new Sent(proposal, result));
+        sent.add(new SentBatch(proposal, result));
         return result;
     }
 
-    private static List<Command> commands(Sent batch) throws IOException {
+    private static List<Command> decodeCommands(SentBatch batch) throws IOException {
         return CommandCodec.decode(0, ByteBuffer.wrap(batch.proposal.entry())).commands();
     }
 

@@ -13,41 +13,41 @@ class CommandTimeoutPolicyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private boolean wasPaused;
-    private final CommandTimeoutPolicy progress = new CommandTimeoutPolicy(TIMEOUT, at(0), any -> wasPaused);
+    private final CommandTimeoutPolicy policy = new CommandTimeoutPolicy(TIMEOUT, instantAt(0), any -> wasPaused);
 
     @Test
-    void anEarlierWaitCountsOnlyWhileOtherCommandsWaitedForTheLog() {
-        assertThat(progress.arrival(at(3600), Duration.ofSeconds(7))).isEqualTo(at(3600));
+    void earlierQueueTimeCountsOnlyWhileCommandsArePending() {
+        assertThat(policy.recordArrival(instantAt(3600), Duration.ofSeconds(7))).isEqualTo(instantAt(3600));
 
-        progress.busy(at(3610), 1);
+        policy.recordBusy(instantAt(3610), 1);
 
-        assertThat(progress.arrival(at(3610), Duration.ofSeconds(7))).isEqualTo(at(3603));
+        assertThat(policy.recordArrival(instantAt(3610), Duration.ofSeconds(7))).isEqualTo(instantAt(3603));
     }
 
     @Test
-    void aCommandGetsMoreTimeOnlyWhileTheLogGrows() {
-        progress.busy(at(1), 10);
-        assertThat(progress.timeout(at(1))).isEqualTo(TIMEOUT);
+    void extendsTimeoutOnlyWhileLogGrows() {
+        policy.recordBusy(instantAt(1), 10);
+        assertThat(policy.currentTimeout(instantAt(1))).isEqualTo(TIMEOUT);
 
-        progress.busy(at(2), 11);
+        policy.recordBusy(instantAt(2), 11);
 
-        assertThat(progress.timeout(at(7))).isEqualTo(TIMEOUT.plus(CommandTimeoutPolicy.BEHIND_OTHERS));
-        assertThat(progress.timeout(at(8))).isEqualTo(TIMEOUT);
+        assertThat(policy.currentTimeout(instantAt(7))).isEqualTo(TIMEOUT.plus(CommandTimeoutPolicy.TIMEOUT_EXTENSION));
+        assertThat(policy.currentTimeout(instantAt(8))).isEqualTo(TIMEOUT);
     }
 
     @Test
-    void entriesOfAnIdleTimeOrAPauseGiveNoMoreTime() {
-        progress.busy(at(1), 10);
-        progress.arrival(at(60), Duration.ZERO);
-        progress.busy(at(60), 20);
-        assertThat(progress.timeout(at(60))).isEqualTo(TIMEOUT);
+    void logGrowthWhileIdleOrPausedDoesNotExtendTimeout() {
+        policy.recordBusy(instantAt(1), 10);
+        policy.recordArrival(instantAt(60), Duration.ZERO);
+        policy.recordBusy(instantAt(60), 20);
+        assertThat(policy.currentTimeout(instantAt(60))).isEqualTo(TIMEOUT);
 
         wasPaused = true;
-        progress.busy(at(67), 30);
-        assertThat(progress.timeout(at(67))).isEqualTo(TIMEOUT);
+        policy.recordBusy(instantAt(67), 30);
+        assertThat(policy.currentTimeout(instantAt(67))).isEqualTo(TIMEOUT);
     }
 
-    private static SuspendAwareInstant at(long seconds) {
+    private static SuspendAwareInstant instantAt(long seconds) {
         return new SuspendAwareInstant(Duration.ofSeconds(seconds).toNanos(), seconds * 1000);
     }
 }

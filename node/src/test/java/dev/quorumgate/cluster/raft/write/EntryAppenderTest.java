@@ -30,9 +30,9 @@ class EntryAppenderTest {
     private final BatchResultCache results = new BatchResultCache(Duration.ofMinutes(1));
     private final List<Entry> log = new CopyOnWriteArrayList<>();
     private volatile long term = 1;
-    private volatile boolean isShared = true;
+    private volatile boolean canMergeBatches = true;
     private final EntryAppender appender =
-            new EntryAppender(new FakeLog(), batch -> Optional.empty(), results, () -> isShared);
+            new EntryAppender(new FakeLog(), batch -> Optional.empty(), results, () -> canMergeBatches);
 
     private record Entry(Proposal proposal, CompletableFuture<Long> applied) {}
 
@@ -61,106 +61,106 @@ class EntryAppenderTest {
     }
 
     @Test
-    void waitingBatchesShareAnEntryAndGetTheirOwnOutcomes() throws Exception {
-        occupyLog();
+    void queuedBatchesShareEntryButGetSeparateOutcomes() throws Exception {
+        fillInFlightSlots();
         Proposal second = batch(2);
-        var ofFirst = appender.append(batch(1));
-        var ofSecond = appender.append(second);
-        apply(entry(0), ONE);
-        apply(entry(EntryAppender.IN_FLIGHT_MAX), ONE, TWO, ONE);
+        var firstResult = appender.append(batch(1));
+        var secondResult = appender.append(second);
+        completeEntry(awaitEntry(0), ONE);
+        completeEntry(awaitEntry(EntryAppender.IN_FLIGHT_MAX), ONE, TWO, ONE);
 
-        assertThat(outcomes(ofFirst, 1)).containsExactly(ONE);
-        assertThat(outcomes(ofSecond, 2)).containsExactly(TWO, ONE);
+        assertThat(awaitOutcomes(firstResult, 1)).containsExactly(ONE);
+        assertThat(awaitOutcomes(secondResult, 2)).containsExactly(TWO, ONE);
         term = 2;
-        assertThat(outcomes(appender.append(second), 2)).containsExactly(TWO, ONE);
+        assertThat(awaitOutcomes(appender.append(second), 2)).containsExactly(TWO, ONE);
         assertThat(log).hasSize(EntryAppender.IN_FLIGHT_MAX + 1);
     }
 
     @Test
-    void batchesKeepTheirOwnEntriesDuringAnUpgrade() throws Exception {
-        isShared = false;
-        occupyLog();
+    void doesNotMergeBatchesDuringUpgrade() throws Exception {
+        canMergeBatches = false;
+        fillInFlightSlots();
         Proposal first = batch(1);
         assertThat(appender.append(first)).isNotDone();
         assertThat(appender.append(batch(1))).isNotDone();
-        apply(entry(0), ONE);
-        assertThat(entry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(first);
+        completeEntry(awaitEntry(0), ONE);
+        assertThat(awaitEntry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(first);
     }
 
     @Test
-    void aRetryJoinsTheAttemptUnderWay() throws Exception {
+    void retryGetsResultOfInFlightAttempt() throws Exception {
         Proposal batch = batch(1);
         appender.append(batch).cancel(false);
         var retry = appender.append(batch);
         assertThat(appender.append(batch(1))).isNotDone();
-        assertThat(CommandCodec.countCommands(entry(1).proposal.entry())).isEqualTo(1);
-        assertThat(entry(1).proposal).isNotSameAs(batch);
-        apply(entry(0), TWO);
-        assertThat(outcomes(retry, 1)).containsExactly(TWO);
+        assertThat(CommandCodec.countCommands(awaitEntry(1).proposal.entry())).isEqualTo(1);
+        assertThat(awaitEntry(1).proposal).isNotSameAs(batch);
+        completeEntry(awaitEntry(0), TWO);
+        assertThat(awaitOutcomes(retry, 1)).containsExactly(TWO);
     }
 
     @Test
-    void aBatchWithAnUnknownResultIsAppendedAgainOnlyInALaterTerm() throws Exception {
+    void batchWithUnknownResultIsReappendedOnlyInLaterTerm() throws Exception {
         Proposal batch = batch(1);
         var first = appender.append(batch);
-        entry(0).applied.completeExceptionally(new IOException("lost"));
-        assertThat(result(first)).isInstanceOf(ProposeResult.Unknown.class);
-        assertThat(result(appender.append(batch))).isInstanceOf(ProposeResult.Unknown.class);
+        awaitEntry(0).applied.completeExceptionally(new IOException("lost"));
+        assertThat(awaitResult(first)).isInstanceOf(ProposeResult.Unknown.class);
+        assertThat(awaitResult(appender.append(batch))).isInstanceOf(ProposeResult.Unknown.class);
         assertThat(log).hasSize(1);
 
         term = 2;
         var later = appender.append(batch);
-        apply(entry(1), ONE);
-        assertThat(outcomes(later, 1)).containsExactly(ONE);
+        completeEntry(awaitEntry(1), ONE);
+        assertThat(awaitOutcomes(later, 1)).containsExactly(ONE);
     }
 
     @Test
-    void aBatchThatWaitedThroughAnElectionIsRefused() throws Exception {
-        occupyLog();
+    void rejectsBatchQueuedBeforeElection() throws Exception {
+        fillInFlightSlots();
         var old = appender.append(batch(1));
         term = 3;
-        apply(entry(0), ONE);
-        assertThat(result(old)).isInstanceOf(ProposeResult.NotAppended.class);
+        completeEntry(awaitEntry(0), ONE);
+        assertThat(awaitResult(old)).isInstanceOf(ProposeResult.NotAppended.class);
         assertThat(log).hasSize(EntryAppender.IN_FLIGHT_MAX);
     }
 
     @Test
-    void aStalledLogDoesNotCollectBatches() throws Exception {
-        occupyLog();
+    void queuedBatchesExpireWhileLogIsStalled() throws Exception {
+        fillInFlightSlots();
         var old = appender.append(batch(1));
         await().until(() -> !appender.append(batch(1)).isDone() && old.isDone());
-        assertThat(result(old)).isInstanceOf(ProposeResult.NotAppended.class);
+        assertThat(awaitResult(old)).isInstanceOf(ProposeResult.NotAppended.class);
     }
 
     @Test
-    void unansweredEntriesOfAnEarlierTermDoNotBlockTheLog() {
-        occupyLog();
+    void inFlightEntriesOfEarlierTermDoNotBlockAppends() {
+        fillInFlightSlots();
         term = 3;
         Proposal batch = batch(1);
         assertThat(appender.append(batch)).isNotDone();
-        assertThat(entry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(batch);
+        assertThat(awaitEntry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(batch);
     }
 
     @Test
-    void onlyTheLeaderMayNameOrigins() {
+    void rejectsProposalThatAlreadyContainsMergedBatches() {
         byte[] shared = CommandCodec.merge(List.of(batch(1), batch(1)));
-        assertThatThrownBy(() -> CommandCodec.check(shared)).hasMessageContaining("only the leader");
+        assertThatThrownBy(() -> CommandCodec.validateEntry(shared)).hasMessageContaining("only the leader");
     }
 
-    private void occupyLog() {
+    private void fillInFlightSlots() {
         for (int i = 0; i < EntryAppender.IN_FLIGHT_MAX; i++) {
             Proposal batch = batch(1);
             assertThat(appender.append(batch)).isNotDone();
-            assertThat(entry(i).proposal).isSameAs(batch);
+            assertThat(awaitEntry(i).proposal).isSameAs(batch);
         }
     }
 
-    private Entry entry(int index) {
+    private Entry awaitEntry(int index) {
         await().pollInterval(Duration.ofMillis(5)).until(() -> log.size() > index);
         return log.get(index);
     }
 
-    private void apply(Entry entry, Outcome... outcomes) throws IOException {
+    private void completeEntry(Entry entry, Outcome... outcomes) throws IOException {
         results.add(
                 CommandCodec.decode(1, ByteBuffer.wrap(entry.proposal.entry()), Optional.of(entry.proposal.id()))
                         .origins(),
@@ -174,11 +174,11 @@ class EntryAppenderTest {
                 CommandCodec.encode(Collections.nCopies(commands, CommandCodec.encode(new Command.Wipe()))));
     }
 
-    private static ProposeResult result(CompletableFuture<ProposeResult> result) throws Exception {
+    private static ProposeResult awaitResult(CompletableFuture<ProposeResult> result) throws Exception {
         return result.get(30, TimeUnit.SECONDS);
     }
 
-    private static List<Outcome> outcomes(CompletableFuture<ProposeResult> result, int count) throws Exception {
-        return OutcomeCodec.decode(((ProposeResult.Applied) result(result)).outcomes(), count);
+    private static List<Outcome> awaitOutcomes(CompletableFuture<ProposeResult> result, int count) throws Exception {
+        return OutcomeCodec.decode(((ProposeResult.Applied) awaitResult(result)).outcomes(), count);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupRowTest {
     @Test
-    void aPreviewHasTheMeanOfADistributionButNoChart() {
+    void previewShowsDistributionMeanWithoutChart() {
         GroupingKey key = TestPushes.key("a");
         StateView view = TestReplica.viewWith(List.of(TestRules.put(key, """
                 # TYPE h histogram
@@ -29,14 +29,14 @@ class GroupRowTest {
                 s_sum 6
                 s_count 3
                 """)));
-        JobEvaluator judge = new JobEvaluator(view, Permissions.ALL, Instant.EPOCH);
+        JobEvaluator evaluator = new JobEvaluator(view, Permissions.ALL, Instant.EPOCH);
 
-        GroupRow row = GroupRow.of(view, Objects.requireNonNull(view.byKey().get(key)), judge, 2, NameRules.LEGACY);
+        GroupRow row = GroupRow.of(view, Objects.requireNonNull(view.byKey().get(key)), evaluator, 2, NameRules.LEGACY);
 
         assertThat(row.preview())
                 .flatMap(FamilyView::series)
                 .allMatch(series -> series.distribution().isEmpty())
-                .extracting(SeriesView::value)
+                .extracting(SeriesView::displayValue)
                 .containsExactly("4 observations, mean 5", "3 observations, mean 2");
     }
 }

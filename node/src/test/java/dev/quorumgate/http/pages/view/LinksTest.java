@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 
 class LinksTest {
     @Test
-    void aJobLeadsToItsPageOrHasNoLink() {
-        assertThat(Links.job("etl")).isEqualTo("job?name=etl");
-        assertThat(Links.job("x".repeat(2001))).isNull();
+    void linksToJobPageUnlessNameIsTooLong() {
+        assertThat(Links.jobUrl("etl")).isEqualTo("job?name=etl");
+        assertThat(Links.jobUrl("x".repeat(2001))).isNull();
     }
 }

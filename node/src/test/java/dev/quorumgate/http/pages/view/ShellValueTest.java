@@ -24,7 +24,7 @@ class ShellValueTest {
             build    | 3f2a9c1b7d4e         | *       | ${RUN_ID:?}
             run_id   | 123456789012         | *       | ${RUN_ID:?}
             """)
-    void onlyPodsAndContainersUseTheHostName(String name, String value, String lasting, String expected) {
-        assertThat(JobPage.shellValue(new Label(name, value), lasting)).isEqualTo(expected);
+    void usesHostnameOnlyForPodsAndContainers(String name, String value, String pattern, String expected) {
+        assertThat(JobPage.toShellExpression(new Label(name, value), pattern)).isEqualTo(expected);
     }
 }

@@ -16,7 +16,7 @@ class UnitsTest {
                 "run_seconds_count, '', 412, ''",
         "sent_bytes_per_second, '', 4096, ''", "last_success_timestamp_seconds, '', 1.7e9, ''"
     })
-    void writesAValueAsPeopleSayIt(String name, String unit, double value, String text) {
-        assertThat(Units.text(name, unit, value).orElse("")).isEqualTo(text);
+    void formatsValueInHumanReadableUnit(String name, String unit, double value, String expected) {
+        assertThat(Units.formatWithUnit(name, unit, value).orElse("")).isEqualTo(expected);
     }
 }

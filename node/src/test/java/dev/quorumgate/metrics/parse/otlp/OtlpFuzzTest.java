@@ -22,26 +22,26 @@ import java.util.concurrent.CompletionException;
 class OtlpFuzzTest {
     @FuzzTest(maxDuration = "5m")
     void json(byte[] body) throws IOException {
-        assertHarmless(OtlpEncoding.JSON, body);
+        assertRejectedOrScrapable(OtlpEncoding.JSON, body);
     }
 
     @FuzzTest(maxDuration = "5m")
     void protobuf(byte[] body) throws IOException {
-        assertHarmless(OtlpEncoding.PROTOBUF, body);
+        assertRejectedOrScrapable(OtlpEncoding.PROTOBUF, body);
     }
 
-    private static void assertHarmless(OtlpEncoding encoding, byte[] body) throws IOException {
+    private static void assertRejectedOrScrapable(OtlpEncoding encoding, byte[] body) throws IOException {
         ExportReplica node = new ExportReplica(1 << 20);
         try {
             for (int attempt = 0; attempt < 2; attempt++) {
                 ExportResult result = node.export(encoding, body);
-                assertThat(result.refused().count()).isBetween(0L, result.points());
+                assertThat(result.refusedPoints().count()).isBetween(0L, result.pointCount());
             }
         } catch (CompletionException e) {
             assertThat(e.getCause()).isInstanceOf(RequestException.class);
             assertThat(e.getMessage()).isNotEmpty().hasSizeLessThan(1000);
         }
-        for (Group group : node.latest().byKey().valuesFrom(GroupingKey.ofJob("\0"), any -> true)) {
+        for (Group group : node.latestView().byKey().valuesFrom(GroupingKey.ofJob("\0"), any -> true)) {
             GroupTextWriter.write(group, OutputStream.nullOutputStream());
         }
     }

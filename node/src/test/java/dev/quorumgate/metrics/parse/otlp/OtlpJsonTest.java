@@ -2,10 +2,10 @@ package dev.quorumgate.metrics.parse.otlp;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OtlpJsonTest {
     @Test
-    void readsWhatProtobufItselfWrites() throws Exception {
+    void parsesOutputOfProtobufJsonPrinter() throws Exception {
         ExportMetricsServiceRequest request = ofProcess(
                 "größe",
                 counter(
@@ -33,8 +33,8 @@ class OtlpJsonTest {
                         CUMULATIVE,
                         point(Double.POSITIVE_INFINITY, "a=b"),
                         point(0, "").setAsInt(Long.MIN_VALUE).setTimeUnixNano(-1)),
-                histogram("h", DELTA, buckets(List.of(1e-9, 2.5), List.of(1, 7))),
-                exponential("e", DELTA, exponentialBuckets(List.of(-3, 0, 5, 900))));
+                histogram("h", DELTA, histogramPoint(List.of(1e-9, 2.5), List.of(1, 7))),
+                exponentialHistogram("e", DELTA, exponentialPoint(List.of(-3, 0, 5, 900))));
 
         for (JsonFormat.Printer printer : List.of(
                 JsonFormat.printer().printingEnumsAsInts(), JsonFormat.printer().preservingProtoFieldNames())) {
@@ -43,8 +43,8 @@ class OtlpJsonTest {
     }
 
     @Test
-    void idsAreHexadecimalAndTimesKeepAllDigits() throws MalformedPushException {
-        NumberDataPoint point = read(withPoint("""
+    void parsesHexTraceIdsAndFullPrecisionTimestamps() throws MalformedPushException {
+        NumberDataPoint point = read(requestWithPoint("""
                 "timeUnixNano": 1700000000123456789, "asInt": 1e3, "later": {"a": [1]}, "flags": null,
                 "exemplars": [{"traceId": "5B8EFFF798038103d269b633813fc60c", "spanId": ""}]"""))
                 .getResourceMetrics(0)
@@ -72,13 +72,13 @@ class OtlpJsonTest {
             "attributes": [{"key": 1}]            | /attributes/0/key: expected a string
             "exemplars": [{"traceId": "W47/9w=="}] | /exemplars/0/traceId: expected hexadecimal digits
             """)
-    void aMistakeIsNamedWithItsPlace(String fields, String message) {
-        assertThatThrownBy(() -> read(withPoint(fields)))
+    void reportsErrorWithJsonPointer(String fields, String message) {
+        assertThatThrownBy(() -> read(requestWithPoint(fields)))
                 .hasMessage("/resourceMetrics/0/scopeMetrics/0/metrics/0/gauge/dataPoints/0" + message);
     }
 
     @Test
-    void halfOfASurrogatePairIsReplaced() throws MalformedPushException {
+    void replacesUnpairedSurrogate() throws MalformedPushException {
         assertThat(read("{\"resourceMetrics\": [{\"schemaUrl\": \"a\\ud83d\"}]}")
                         .getResourceMetrics(0)
                         .getSchemaUrl())
@@ -86,7 +86,7 @@ class OtlpJsonTest {
     }
 
     @Test
-    void aBodyIsOneObjectOfLimitedDepth() {
+    void requiresSingleJsonObjectOfLimitedDepth() {
         assertThatThrownBy(() -> read("{}\n{}")).hasMessageContaining("expected one object");
         assertThatThrownBy(() -> read("")).hasMessage("the body: expected an object");
         assertThatThrownBy(() -> read("{\"a\": NaN}")).hasMessageEndingWith("'NaN'");
@@ -98,12 +98,12 @@ class OtlpJsonTest {
                 .hasMessageContaining("nesting");
     }
 
-    private static String withPoint(String fields) {
+    private static String requestWithPoint(String fields) {
         return "{\"resourceMetrics\": [{\"scopeMetrics\": [{\"metrics\": [{\"gauge\": {\"dataPoints\": [{" + fields
                 + "}]}}]}]}]}";
     }
 
     private static ExportMetricsServiceRequest read(String json) throws MalformedPushException {
-        return OtlpJson.read(ByteString.copyFromUtf8(json).newInput());
+        return OtlpJson.parseRequest(ByteString.copyFromUtf8(json).newInput());
     }
 }

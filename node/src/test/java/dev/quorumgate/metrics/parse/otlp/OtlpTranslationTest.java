@@ -4,17 +4,17 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.buckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponential;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialBuckets;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.upDown;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -74,13 +74,13 @@ class OtlpTranslationTest {
             gauge     | a:b                          | kBy          | a:b_kilobytes
             gauge     | x                            | a b/c-d      | x_a_b_per_c_d
             """)
-    void aMetricHasTheNameThatPrometheusGivesIt(String kind, String name, String unit, String expected)
+    void translatesMetricNamesLikePrometheus(String kind, String name, String unit, String expected)
             throws Exception {
         Metric.Builder metric = switch (kind) {
             case "counter" -> counter(name, DELTA, 1);
-            case "updown" -> upDown(name, CUMULATIVE, 1);
+            case "updown" -> upDownCounter(name, CUMULATIVE, 1);
             case "gauge" -> gauge(name, 1);
-            default -> histogram(name, DELTA, buckets(List.of(), List.of()));
+            default -> histogram(name, DELTA, histogramPoint(List.of(), List.of()));
         };
 
         assertThat(read(metric.setUnit(unit)).families().get(0).metadata().name())
@@ -98,7 +98,7 @@ class OtlpTranslationTest {
             a_b=2 a.b=1 a=0        | {a="0",a_b="1;2"}
             """)
     void attributesBecomeLabels(String attributes, String expected) {
-        assertThat(Label.format(Attributes.labels(attributes(attributes), OtlpNames::label)))
+        assertThat(Label.format(OtlpAttributes.toLabels(attributes(attributes), OtlpNames::toLabelName)))
                 .isEqualTo(expected);
     }
 
@@ -115,8 +115,8 @@ class OtlpTranslationTest {
             array_value {values {int_value: 1} values {string_value: 'a"'} values {}} | [1,"a\\"",null]
             kvlist_value {values {key: 'b' value {bool_value: false}} values {key: 'a' value {double_value: 1.5}}} | {"a":1.5,"b":false}
             """)
-    void aValueIsWrittenAsInJson(String value, String expected) throws IOException {
-        assertThat(Attributes.text(TextFormat.parse(value, AnyValue.class))).isEqualTo(expected);
+    void formatsNonStringAttributeValuesLikeJson(String value, String expected) throws IOException {
+        assertThat(OtlpAttributes.formatValue(TextFormat.parse(value, AnyValue.class))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -125,17 +125,17 @@ class OtlpTranslationTest {
             service.name=etl service.namespace=shop | shop/etl
             service.name= host.name=a               | unknown_service
             """)
-    void theServiceIsTheJob(String attributes, String job) throws MalformedPushException {
-        assertThat(read(request(resource(attributes, gauge("g", 1)))).key(List.of()))
+    void derivesJobFromServiceNameAndNamespace(String attributes, String job) throws MalformedPushException {
+        assertThat(read(request(resource(attributes, gauge("g", 1)))).groupingKey(List.of()))
                 .isEqualTo(GroupingKey.ofJob(job));
     }
 
     @Test
-    void oneObservationAtTheHighestScaleLandsInItsNativeBucket() throws Exception {
-        ExponentialHistogramDataPoint.Builder three = exponentialBuckets(List.of(3));
-        assertThat(three.getPositive().getOffset()).isEqualTo(1_661_953);
+    void mapsMaxScaleObservationToCorrectNativeBucket() throws Exception {
+        ExponentialHistogramDataPoint.Builder point = exponentialPoint(List.of(3));
+        assertThat(point.getPositive().getOffset()).isEqualTo(1_661_953);
 
-        Histogram histogram = valueOf(exponential("h", DELTA, three)).getHistogram();
+        Histogram histogram = translateFirstPoint(exponentialHistogram("h", DELTA, point)).getHistogram();
 
         assertThat(histogram.getSchema()).isEqualTo(8);
         int index = histogram.getPositiveSpan(0).getOffset();
@@ -144,8 +144,8 @@ class OtlpTranslationTest {
     }
 
     @Test
-    void anExemplarGoesToItsBucketAndKeepsItsTrace() throws Exception {
-        HistogramDataPoint.Builder point = buckets(List.of(1.0, 5.0), List.of(5, 9));
+    void attachesExemplarToItsBucketWithTraceId() throws Exception {
+        HistogramDataPoint.Builder point = histogramPoint(List.of(1.0, 5.0), List.of(5, 9));
         point.addExemplarsBuilder()
                 .setAsInt(5)
                 .setTimeUnixNano(TIME)
@@ -157,7 +157,7 @@ class OtlpTranslationTest {
                 .setSpanId(ByteString.fromHex("01".repeat(8)))
                 .addAllFilteredAttributes(attributes("url=" + "x".repeat(120)));
 
-        Histogram histogram = valueOf(histogram("h", DELTA, point)).getHistogram();
+        Histogram histogram = translateFirstPoint(histogram("h", DELTA, point)).getHistogram();
 
         assertThat(histogram.getBucketList())
                 .extracting(bucket -> bucket.getCumulativeCount() + " " + labelsOf(bucket.getExemplar()))
@@ -169,24 +169,24 @@ class OtlpTranslationTest {
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("invalidMetrics")
-    void anInvalidPointIsLeftOutWithItsReason(Metric.Builder invalid, String reason) throws MalformedPushException {
+    void skipsInvalidPointAndReportsReason(Metric.Builder invalid, String reason) throws MalformedPushException {
         ExportedResource resource = read(invalid, gauge("good", 1));
 
         assertThat(resource.families())
                 .extracting(family -> family.metadata().name())
                 .containsExactly("good");
-        assertThat(resource.refused().text())
+        assertThat(resource.refused().formatMessage())
                 .startsWith("1 point was not stored: the metric \"")
                 .contains(reason);
     }
 
     static Stream<Arguments> invalidMetrics() {
         List<Double> bounds = List.of(1.0, 2.0);
-        List<Integer> one = List.of(1);
+        List<Integer> observations = List.of(1);
         Metric.Builder withoutTemporality = counter("m", DELTA, 1);
         withoutTemporality.getSumBuilder().clearAggregationTemporality();
-        ExponentialHistogramDataPoint.Builder far = exponentialBuckets(one).setScale(0);
-        far.getPositiveBuilder().setOffset(Integer.MAX_VALUE);
+        ExponentialHistogramDataPoint.Builder outOfRange = exponentialPoint(observations).setScale(0);
+        outOfRange.getPositiveBuilder().setOffset(Integer.MAX_VALUE);
         return Stream.of(
                 arguments(gauge("…", 1), "a name with an ASCII letter or a digit"),
                 arguments(gauge("m".repeat(501), 1), "at most 500 characters"),
@@ -194,31 +194,31 @@ class OtlpTranslationTest {
                         histogram(
                                 "m",
                                 DELTA,
-                                buckets(
+                                histogramPoint(
                                         IntStream.range(0, 6000)
                                                 .mapToObj(i -> (double) i)
                                                 .toList(),
-                                        one)),
+                                        observations)),
                         "fewer buckets"),
                 arguments(withoutTemporality, "aggregationTemporality"),
                 arguments(counter("m", DELTA, -1), "not negative"),
                 arguments(counter("m", DELTA, Double.NaN), "finite"),
                 arguments(counter("m", DELTA, point(1, "").clearValue()), "finite"),
                 arguments(counter("m", DELTA, point(1, "").clearTimeUnixNano()), "timeUnixNano"),
-                arguments(histogram("m", DELTA, buckets(bounds, one).addBucketCounts(0)), "needs 3 bucketCounts"),
-                arguments(histogram("m", DELTA, buckets(List.of(2.0, 2.0), one)), "do not increase"),
-                arguments(histogram("m", DELTA, buckets(bounds, one).setBucketCounts(1, -1)), "2^53"),
-                arguments(exponential("m", DELTA, exponentialBuckets(one).setScale(-12)), "the scale -12"),
-                arguments(exponential("m", DELTA, exponentialBuckets(one).clearPositive()), "no observations"),
-                arguments(exponential("m", DELTA, far), "no number reaches"));
+                arguments(histogram("m", DELTA, histogramPoint(bounds, observations).addBucketCounts(0)), "needs 3 bucketCounts"),
+                arguments(histogram("m", DELTA, histogramPoint(List.of(2.0, 2.0), observations)), "do not increase"),
+                arguments(histogram("m", DELTA, histogramPoint(bounds, observations).setBucketCounts(1, -1)), "2^53"),
+                arguments(exponentialHistogram("m", DELTA, exponentialPoint(observations).setScale(-12)), "the scale -12"),
+                arguments(exponentialHistogram("m", DELTA, exponentialPoint(observations).clearPositive()), "no observations"),
+                arguments(exponentialHistogram("m", DELTA, outOfRange), "no number reaches"));
     }
 
     @Test
-    void textsThatAreRepeatedOrKeptAreShort() throws MalformedPushException {
-        ExportedResource ofLongService = read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
+    void limitsLengthOfServiceNameAndDescription() throws MalformedPushException {
+        ExportedResource longNamedResource = read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
 
-        assertThat(ofLongService.job()).hasSize(500);
-        assertThat(ofLongService.refused().text()).contains("a service whose name has more than 500 characters");
+        assertThat(longNamedResource.job()).hasSize(500);
+        assertThat(longNamedResource.refused().formatMessage()).contains("a service whose name has more than 500 characters");
         assertThat(read(gauge("g", 1).setDescription("d".repeat(10_000)))
                         .families()
                         .get(0)
@@ -229,11 +229,11 @@ class OtlpTranslationTest {
     }
 
     @Test
-    void aPointWithoutARecordedValueIsIgnored() throws MalformedPushException {
+    void ignoresPointWithNoRecordedValueFlag() throws MalformedPushException {
         ExportedResource resource =
                 read(counter("m", DELTA, NumberDataPoint.newBuilder().setFlags(1), point(1, "")));
 
-        assertThat(resource.points()).isOne();
+        assertThat(resource.pointCount()).isOne();
         assertThat(resource.refused().isEmpty()).isTrue();
     }
 
@@ -243,7 +243,7 @@ class OtlpTranslationTest {
                 .toList();
     }
 
-    private static dev.quorumgate.proto.client.Metric valueOf(Metric.Builder metric)
+    private static dev.quorumgate.proto.client.Metric translateFirstPoint(Metric.Builder metric)
             throws IOException, MalformedPushException {
         return dev.quorumgate.proto.client.Metric.parseFrom(
                 read(metric).families().get(0).points().get(0).metric().value());
@@ -254,6 +254,6 @@ class OtlpTranslationTest {
     }
 
     private static ExportedResource read(ExportMetricsServiceRequest request) throws MalformedPushException {
-        return OtlpEncoding.PROTOBUF.read(request.toByteString().newInput()).get(0);
+        return OtlpEncoding.PROTOBUF.parseRequest(request.toByteString().newInput()).get(0);
     }
 }

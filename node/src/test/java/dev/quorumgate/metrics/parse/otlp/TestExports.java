@@ -39,7 +39,7 @@ public final class TestExports {
     /** Returns the first resource of a request, as a node reads it. */
     public static ExportedResource read(ExportMetricsServiceRequest request) {
         try {
-            return OtlpEncoding.PROTOBUF.read(request.toByteString().newInput()).get(0);
+            return OtlpEncoding.PROTOBUF.parseRequest(request.toByteString().newInput()).get(0);
         } catch (MalformedPushException e) {
             throw new AssertionError(e);
         }
@@ -90,7 +90,7 @@ public final class TestExports {
         return metric;
     }
 
-    public static Metric.Builder upDown(String name, AggregationTemporality temporality, double value) {
+    public static Metric.Builder upDownCounter(String name, AggregationTemporality temporality, double value) {
         Metric.Builder metric = counter(name, temporality, value);
         metric.getSumBuilder().setIsMonotonic(false);
         return metric;
@@ -103,7 +103,7 @@ public final class TestExports {
     }
 
     /** Returns a histogram data point that counts the observations in buckets with the given bounds. */
-    public static HistogramDataPoint.Builder buckets(List<Double> bounds, List<Integer> observations) {
+    public static HistogramDataPoint.Builder histogramPoint(List<Double> bounds, List<Integer> observations) {
         Long[] counts = new Long[bounds.size() + 1];
         Arrays.fill(counts, 0L);
         observations.forEach(value ->
@@ -128,11 +128,11 @@ public final class TestExports {
      * Returns an exponential histogram data point. Like the SDKs, uses the highest scale at which the observations fit
      * into 160 buckets per sign.
      */
-    public static ExponentialHistogramDataPoint.Builder exponentialBuckets(List<Integer> observations) {
+    public static ExponentialHistogramDataPoint.Builder exponentialPoint(List<Integer> observations) {
         int scale = 20;
         while (Math.max(
-                        byIndex(observations, 1, scale).span(),
-                        byIndex(observations, -1, scale).span())
+                        bucketIndexes(observations, 1, scale).span(),
+                        bucketIndexes(observations, -1, scale).span())
                 > 160) {
             scale--;
         }
@@ -143,29 +143,29 @@ public final class TestExports {
                 .setCount(observations.size())
                 .setSum(observations.stream().mapToInt(value -> value).sum())
                 .setZeroCount(Collections.frequency(observations, 0))
-                .setPositive(byIndex(observations, 1, scale).buckets())
-                .setNegative(byIndex(observations, -1, scale).buckets());
+                .setPositive(bucketIndexes(observations, 1, scale).toBuckets())
+                .setNegative(bucketIndexes(observations, -1, scale).toBuckets());
     }
 
     /** Returns the OTLP exponential bucket index of a positive value at the given scale. */
-    public static int indexOf(int value, int scale) {
+    public static int bucketIndex(int value, int scale) {
         return ((int) Math.ceil(Math.scalb(Math.log(value) / Math.log(2), 20)) - 1) >> (20 - scale);
     }
 
-    private static Indexes byIndex(List<Integer> observations, int sign, int scale) {
-        return new Indexes(observations.stream()
+    private static BucketIndexes bucketIndexes(List<Integer> observations, int sign, int scale) {
+        return new BucketIndexes(observations.stream()
                 .filter(value -> Integer.signum(value) == sign)
-                .map(value -> indexOf(Math.abs(value), scale))
+                .map(value -> bucketIndex(Math.abs(value), scale))
                 .sorted()
                 .toList());
     }
 
-    private record Indexes(List<Integer> sorted) {
+    private record BucketIndexes(List<Integer> sorted) {
         int span() {
             return sorted.isEmpty() ? 0 : sorted.get(sorted.size() - 1) - sorted.get(0) + 1;
         }
 
-        ExponentialHistogramDataPoint.Buckets.Builder buckets() {
+        ExponentialHistogramDataPoint.Buckets.Builder toBuckets() {
             ExponentialHistogramDataPoint.Buckets.Builder buckets = ExponentialHistogramDataPoint.Buckets.newBuilder();
             for (int i = 0; i < span(); i++) {
                 buckets.setOffset(sorted.get(0)).addBucketCounts(Collections.frequency(sorted, sorted.get(0) + i));
@@ -174,7 +174,7 @@ public final class TestExports {
         }
     }
 
-    public static Metric.Builder exponential(
+    public static Metric.Builder exponentialHistogram(
             String name, AggregationTemporality temporality, ExponentialHistogramDataPoint.Builder point) {
         Metric.Builder metric = Metric.newBuilder().setName(name);
         metric.getExponentialHistogramBuilder()

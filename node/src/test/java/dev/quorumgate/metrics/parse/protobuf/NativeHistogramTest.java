@@ -25,7 +25,7 @@ public class NativeHistogramTest {
      * Returns a valid integer histogram whose bucket counts are 1 and 3 below zero, 2 in the zero bucket, and 4, 4 and
      * 1 above zero.
      */
-    public static Histogram.Builder consistent() {
+    public static Histogram.Builder validHistogram() {
         return Histogram.newBuilder()
                 .setSampleCount(15)
                 .setSampleSum(1.5)
@@ -44,11 +44,11 @@ public class NativeHistogramTest {
     }
 
     /**
-     * Returns a valid float histogram with the same spans as {@link #consistent}. Its buckets do not add up to its
+     * Returns a valid float histogram with the same spans as {@link #validHistogram}. Its buckets do not add up to its
      * count, which float histograms allow.
      */
-    private static Histogram.Builder consistentFloats() {
-        return consistent()
+    private static Histogram.Builder validFloatHistogram() {
+        return validHistogram()
                 .clearSampleCount()
                 .clearZeroCount()
                 .clearNegativeDelta()
@@ -59,26 +59,26 @@ public class NativeHistogramTest {
                 .addAllPositiveCount(List.of(4.5, 0.5, 1.0));
     }
 
-    static Stream<Arguments> accepted() {
+    static Stream<Arguments> validCases() {
         return Stream.of(
-                row("integers", histogram -> histogram),
-                row(
+                testCase("integers", histogram -> histogram),
+                testCase(
                         "no buckets, marked as native by an empty span",
                         histogram -> histogram.clear().addPositiveSpan(span(0, 0))),
-                row(
+                testCase(
                         "a zero bucket alone",
                         histogram -> histogram
                                 .clear()
                                 .setZeroThreshold(1)
                                 .setZeroCount(3)
                                 .setSampleCount(3)),
-                row(
+                testCase(
                         "observations of NaN, which are in no bucket",
                         histogram -> histogram.setSampleSum(Double.NaN).setSampleCount(16)),
-                row("the lowest schema", histogram -> histogram.setSchema(-4)),
-                row("the highest schema", histogram -> histogram.setSchema(8)),
-                row("a threshold of zero", histogram -> histogram.setZeroThreshold(0)),
-                row(
+                testCase("the lowest schema", histogram -> histogram.setSchema(-4)),
+                testCase("the highest schema", histogram -> histogram.setSchema(8)),
+                testCase("a threshold of zero", histogram -> histogram.setZeroThreshold(0)),
+                testCase(
                         "counts near 2^64",
                         histogram -> histogram
                                 .clear()
@@ -86,21 +86,21 @@ public class NativeHistogramTest {
                                 .addPositiveSpan(span(0, 1))
                                 .addPositiveDelta(1)
                                 .setSampleCount(-1)),
-                row("floats", histogram -> consistentFloats()),
-                row(
+                testCase("floats", histogram -> validFloatHistogram()),
+                testCase(
                         "floats, with deltas that Prometheus does not look at",
-                        histogram -> consistentFloats().addPositiveDelta(-1)),
-                row(
+                        histogram -> validFloatHistogram().addPositiveDelta(-1)),
+                testCase(
                         "a schema that belongs to no native bucket",
                         histogram -> histogram.clear().setSchema(100).setSampleCount(3)));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("accepted")
-    void acceptsWhatIsConsistent(String name, UnaryOperator<Histogram.Builder> deviation) throws Exception {
-        Metric metric = ProtobufParserTest.histogram(deviation.apply(consistent()));
+    @MethodSource("validCases")
+    void acceptsConsistentHistograms(String name, UnaryOperator<Histogram.Builder> deviation) throws Exception {
+        Metric metric = ProtobufParserTest.histogram(deviation.apply(validHistogram()));
 
-        assertThat(ProtobufParserTest.parse(body(metric))
+        assertThat(ProtobufParserTest.parse(encodeBody(metric))
                         .get(0)
                         .metrics()
                         .get(0)
@@ -108,104 +108,104 @@ public class NativeHistogramTest {
                 .isEqualTo(metric.toByteArray());
     }
 
-    static Stream<Arguments> refused() {
+    static Stream<Arguments> invalidCases() {
         return Stream.of(
-                row("a schema too low", histogram -> histogram.setSchema(-5), "schema must be from -4 to 8, got -5"),
-                row("a schema too high", histogram -> histogram.setSchema(9), "schema must be from -4 to 8, got 9"),
-                row("custom buckets", histogram -> histogram.setSchema(-53), "schema must be from -4 to 8, got -53"),
-                row(
+                testCase("a schema too low", histogram -> histogram.setSchema(-5), "schema must be from -4 to 8, got -5"),
+                testCase("a schema too high", histogram -> histogram.setSchema(9), "schema must be from -4 to 8, got 9"),
+                testCase("custom buckets", histogram -> histogram.setSchema(-53), "schema must be from -4 to 8, got -53"),
+                testCase(
                         "a negative threshold",
                         histogram -> histogram.setZeroThreshold(-1),
                         "zero_threshold must be a finite number of at least 0, got -1"),
-                row(
+                testCase(
                         "an infinite threshold",
                         histogram -> histogram.setZeroThreshold(Double.POSITIVE_INFINITY),
                         "zero_threshold must be a finite number of at least 0, got +Inf"),
-                row(
+                testCase(
                         "a threshold that is no number",
                         histogram -> histogram.setZeroThreshold(Double.NaN),
                         "zero_threshold must be a finite number of at least 0, got NaN"),
-                row(
+                testCase(
                         "too few buckets",
                         histogram -> histogram.clearNegativeDelta(),
                         "negative side: spans need 2 buckets, have 0 buckets"),
-                row(
+                testCase(
                         "too many buckets",
                         histogram -> histogram.addPositiveDelta(0),
                         "positive side: spans need 3 buckets, have 4 buckets"),
-                row(
+                testCase(
                         "buckets without spans",
                         histogram -> histogram.clear().addPositiveDelta(0),
                         "positive side: spans need 0 buckets, have 1 buckets"),
-                row(
+                testCase(
                         "a span that claims all it can",
                         histogram -> histogram.addPositiveSpan(span(0, -1)),
                         "positive side: spans need 4294967298 buckets, have 3 buckets"),
-                row(
+                testCase(
                         "a gap that is negative",
                         histogram -> histogram.setPositiveSpan(2, span(-1, 1)),
                         "positive side: span number 3 has offset -1, which must not be negative"),
-                row(
+                testCase(
                         "a bucket that is negative",
                         histogram -> histogram.setPositiveDelta(2, -5),
                         "positive side: bucket number 3 has observation count of -1"),
-                row(
+                testCase(
                         "a bucket beyond 63 bits",
                         histogram -> histogram.setPositiveDelta(1, Long.MAX_VALUE),
                         "positive side: bucket number 2 has observation count of -9223372036854775805"),
-                row(
+                testCase(
                         "a count too high",
                         histogram -> histogram.setSampleCount(16),
                         "15 observations found in buckets, but the sample count is 16"),
-                row(
+                testCase(
                         "a count too low",
                         histogram -> histogram.setSampleCount(14),
                         "15 observations found in buckets, but the sample count is 14"),
-                row(
+                testCase(
                         "a count too low with observations of NaN",
                         histogram -> histogram.setSampleCount(14).setSampleSum(Double.NaN),
                         "15 observations found in buckets, but the sample count is 14"),
-                row(
+                testCase(
                         "buckets beyond 64 bits",
                         histogram -> histogram.setZeroCount(-1),
                         "18446744073709551615 observations found in buckets, but the sample count is 15"),
-                row(
+                testCase(
                         "a bucket of floats that is negative",
-                        histogram -> consistentFloats().setPositiveCount(1, -0.5),
+                        histogram -> validFloatHistogram().setPositiveCount(1, -0.5),
                         "positive side: bucket number 2 has observation count of -0.5"),
-                row(
+                testCase(
                         "a bucket of floats that is no number",
-                        histogram -> consistentFloats().setNegativeCount(0, Double.NaN),
+                        histogram -> validFloatHistogram().setNegativeCount(0, Double.NaN),
                         "negative side: bucket number 1 has observation count of NaN"),
-                row(
+                testCase(
                         "too few buckets of floats",
-                        histogram -> consistentFloats().clearPositiveCount(),
+                        histogram -> validFloatHistogram().clearPositiveCount(),
                         "positive side: spans need 3 buckets, have 0 buckets"),
-                row(
+                testCase(
                         "a negative zero bucket",
-                        histogram -> consistentFloats().setZeroCountFloat(-1),
+                        histogram -> validFloatHistogram().setZeroCountFloat(-1),
                         "zero_count_float must be a number of at least 0, got -1"));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("refused")
-    void refusesWhatIsNot(String name, UnaryOperator<Histogram.Builder> deviation, String message) {
-        Metric metric = ProtobufParserTest.histogram(deviation.apply(consistent()));
+    @MethodSource("invalidCases")
+    void rejectsInconsistentHistograms(String name, UnaryOperator<Histogram.Builder> deviation, String message) {
+        Metric metric = ProtobufParserTest.histogram(deviation.apply(validHistogram()));
 
-        assertThatThrownBy(() -> ProtobufParserTest.parse(body(metric)))
+        assertThatThrownBy(() -> ProtobufParserTest.parse(encodeBody(metric)))
                 .message()
                 .startsWith("metric \"h\" {}: " + message + "\n");
     }
 
-    private static byte[] body(Metric metric) {
-        return ProtobufParserTest.delimited(List.of(ProtobufParserTest.family("h", MetricType.HISTOGRAM, metric)));
+    private static byte[] encodeBody(Metric metric) {
+        return ProtobufParserTest.encodeDelimited(List.of(ProtobufParserTest.family("h", MetricType.HISTOGRAM, metric)));
     }
 
-    private static Arguments row(String name, UnaryOperator<Histogram.Builder> deviation) {
+    private static Arguments testCase(String name, UnaryOperator<Histogram.Builder> deviation) {
         return arguments(name, deviation);
     }
 
-    private static Arguments row(String name, UnaryOperator<Histogram.Builder> deviation, String message) {
+    private static Arguments testCase(String name, UnaryOperator<Histogram.Builder> deviation, String message) {
         return arguments(name, deviation, message);
     }
 

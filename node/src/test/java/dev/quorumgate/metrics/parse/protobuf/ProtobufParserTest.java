@@ -10,7 +10,7 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.Shown;
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
@@ -43,7 +43,7 @@ public class ProtobufParserTest {
     private static final String MALFORMED = "proto: cannot parse invalid wire-format data";
     private static final ByteString NOT_UTF8 = ByteString.copyFrom(new byte[] {'x', (byte) 0xFF});
 
-    static Stream<Arguments> accepted() {
+    static Stream<Arguments> validFamilies() {
         return Stream.of(
                 arguments("nothing", List.of(), List.of()),
                 arguments("a counter", List.of(family("c", MetricType.COUNTER, counter(5))), List.of("counter c{} 5")),
@@ -128,14 +128,14 @@ public class ProtobufParserTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("accepted")
-    void acceptsWhatClientsPush(String name, List<MetricFamily> families, List<String> expected) throws Exception {
-        assertThat(Shown.lines(parse(delimited(families)))).isEqualTo(expected);
+    @MethodSource("validFamilies")
+    void parsesWellFormedFamilies(String name, List<MetricFamily> families, List<String> expected) throws Exception {
+        assertThat(FamilyFormatter.toLines(parse(encodeDelimited(families)))).isEqualTo(expected);
     }
 
-    static Stream<Arguments> kept() {
+    static Stream<Arguments> metricsWithOptionalFields() {
         Exemplar exemplar = Exemplar.newBuilder()
-                .addLabel(pair("trace", "é"))
+                .addLabel(labelPair("trace", "é"))
                 .setValue(1)
                 .setTimestamp(Timestamp.newBuilder().setSeconds(5))
                 .build();
@@ -156,24 +156,24 @@ public class ProtobufParserTest {
                 arguments(
                         "fields that nobody knows",
                         gauge(1).toBuilder()
-                                .setUnknownFields(unknown())
-                                .setGauge(Gauge.newBuilder().setValue(1).setUnknownFields(unknown()))),
-                arguments("native buckets", Metric.newBuilder().setHistogram(NativeHistogramTest.consistent())));
+                                .setUnknownFields(unknownFields())
+                                .setGauge(Gauge.newBuilder().setValue(1).setUnknownFields(unknownFields()))),
+                arguments("native buckets", Metric.newBuilder().setHistogram(NativeHistogramTest.validHistogram())));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("kept")
-    void keepsEverythingInAMetricButItsLabels(String name, Metric.Builder metric) throws Exception {
+    @MethodSource("metricsWithOptionalFields")
+    void extractsLabelsAndPreservesAllOtherMetricFields(String name, Metric.Builder metric) throws Exception {
         Metric labelled =
-                metric.clone().addLabel(pair("a", "1")).addLabel(pair("b", "2")).build();
+                metric.clone().addLabel(labelPair("a", "1")).addLabel(labelPair("b", "2")).build();
         // Fields may come in any order, so one label follows the value here.
         ByteString scattered = labelled.toByteString()
-                .concat(Metric.newBuilder().addLabel(pair("c", "3")).build().toByteString());
+                .concat(Metric.newBuilder().addLabel(labelPair("c", "3")).build().toByteString());
         ByteString family = family("m", MetricType.COUNTER)
                 .toByteString()
-                .concat(field(MetricFamily.METRIC_FIELD_NUMBER, scattered));
+                .concat(encodeField(MetricFamily.METRIC_FIELD_NUMBER, scattered));
 
-        List<PushedFamily> families = parse(delimited(family));
+        List<PushedFamily> families = parse(encodeDelimited(family));
 
         assertThat(Metric.parseFrom(families.get(0).metrics().get(0).value())).isEqualTo(metric.build());
         assertThat(families.get(0).metrics().get(0).labels())
@@ -181,33 +181,33 @@ public class ProtobufParserTest {
                 .containsExactly("a1", "b2", "c3");
     }
 
-    static Stream<Arguments> refused() {
+    static Stream<Arguments> invalidFamilies() {
         return Stream.of(
-                refuses("an empty metric name", family("", MetricType.GAUGE), "invalid metric name \"\""),
-                refuses("no metric name", MetricFamily.getDefaultInstance(), "invalid metric name \"\""),
-                refuses(
+                invalidCase("an empty metric name", family("", MetricType.GAUGE), "invalid metric name \"\""),
+                invalidCase("no metric name", MetricFamily.getDefaultInstance(), "invalid metric name \"\""),
+                invalidCase(
                         "a metric name that is not UTF-8",
                         family("m", MetricType.GAUGE).toBuilder()
                                 .setNameBytes(NOT_UTF8)
                                 .build(),
                         "invalid metric name \"x\\xff\""),
-                refuses(
+                invalidCase(
                         "help that is not UTF-8",
                         family("m", MetricType.GAUGE).toBuilder()
                                 .setHelpBytes(NOT_UTF8)
                                 .build(),
                         "help text of metric \"m\" is not UTF-8: \"x\\xff\""),
-                refuses(
+                invalidCase(
                         "a unit that is not UTF-8",
                         family("m", MetricType.GAUGE).toBuilder()
                                 .setUnitBytes(NOT_UTF8)
                                 .build(),
                         "unit of metric \"m\" is not UTF-8: \"x\\xff\""),
-                refuses(
+                invalidCase(
                         "an empty label name",
                         family("m", MetricType.GAUGE, gauge(1, "", "x")),
                         "invalid label name \"\" of metric \"m\""),
-                refuses(
+                invalidCase(
                         "a label without name and value",
                         family(
                                 "m",
@@ -216,7 +216,7 @@ public class ProtobufParserTest {
                                         .addLabel(LabelPair.getDefaultInstance())
                                         .build()),
                         "invalid label name \"\" of metric \"m\""),
-                refuses(
+                invalidCase(
                         "a label name that is not UTF-8",
                         family(
                                 "m",
@@ -225,16 +225,16 @@ public class ProtobufParserTest {
                                         .addLabel(LabelPair.newBuilder().setNameBytes(NOT_UTF8))
                                         .build()),
                         "invalid label name \"x\\xff\" of metric \"m\""),
-                refuses(
+                invalidCase(
                         "a label value that is not UTF-8",
                         family(
                                 "m",
                                 MetricType.GAUGE,
                                 Metric.newBuilder()
-                                        .addLabel(pair("a", "").toBuilder().setValueBytes(NOT_UTF8))
+                                        .addLabel(labelPair("a", "").toBuilder().setValueBytes(NOT_UTF8))
                                         .build()),
                         "invalid label value \"x\\xff\" of metric \"m\""),
-                refuses(
+                invalidCase(
                         "an exemplar that is not UTF-8",
                         family(
                                 "m",
@@ -242,20 +242,20 @@ public class ProtobufParserTest {
                                 Metric.newBuilder()
                                         .setCounter(Counter.newBuilder()
                                                 .setExemplar(Exemplar.newBuilder()
-                                                        .addLabel(pair("a", "").toBuilder()
+                                                        .addLabel(labelPair("a", "").toBuilder()
                                                                 .setValueBytes(NOT_UTF8))))
                                         .build()),
                         "invalid label value \"x\\xff\" of metric \"m\""),
-                refuses(
+                invalidCase(
                         "a quantile twice",
                         family(
                                 "s",
                                 MetricType.SUMMARY,
                                 summary(0.5, 1, 0.5).toBuilder()
-                                        .addLabel(pair("a", "b"))
+                                        .addLabel(labelPair("a", "b"))
                                         .build()),
                         "metric \"s\" {a=\"b\"}: second quantile 0.5"),
-                refuses(
+                invalidCase(
                         "a bucket twice",
                         family(
                                 "h",
@@ -264,7 +264,7 @@ public class ProtobufParserTest {
                                         .addBucket(bucket(1))
                                         .addBucket(bucket(1)))),
                         "metric \"h\" {}: second bucket with upper bound 1"),
-                refuses(
+                invalidCase(
                         "a negative count of a bucket",
                         family(
                                 "h",
@@ -272,7 +272,7 @@ public class ProtobufParserTest {
                                 histogram(Histogram.newBuilder()
                                         .addBucket(bucket(1).setCumulativeCountFloat(-1)))),
                         "metric \"h\" {}: cumulative_count_float must be a number of at least 0, got -1"),
-                refuses(
+                invalidCase(
                         "a count that is no number",
                         family(
                                 "h",
@@ -282,30 +282,30 @@ public class ProtobufParserTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("refused")
-    void refusesWhatScrapersCouldNotRead(String name, MetricFamily family, String message) {
-        assertThatThrownBy(() -> parse(delimited(List.of(family))))
+    @MethodSource("invalidFamilies")
+    void rejectsFamiliesThatScrapersCannotRead(String name, MetricFamily family, String message) {
+        assertThatThrownBy(() -> parse(encodeDelimited(List.of(family))))
                 .isInstanceOf(MalformedPushException.class)
                 .message()
                 .startsWith(message + "\n");
     }
 
     @Test
-    void refusesAnUnknownType() {
+    void rejectsUnknownMetricType() {
         ByteString family =
                 family("m", MetricType.GAUGE).toByteString().concat(ByteString.copyFrom(new byte[] {0x18, 17}));
 
-        assertThatThrownBy(() -> parse(delimited(family)))
+        assertThatThrownBy(() -> parse(encodeDelimited(family)))
                 .hasMessage("unknown metric type 17 of metric \"m\"\nmessage 1, before byte 8 of the decoded body");
     }
 
     @Test
-    void refusesAValueInTwoPieces() {
+    void rejectsRepeatedValueField() {
         ByteString twice = gauge(1, "a", "b").toByteString().concat(gauge(2).toByteString());
         ByteString family =
-                family("m", MetricType.GAUGE).toByteString().concat(field(MetricFamily.METRIC_FIELD_NUMBER, twice));
+                family("m", MetricType.GAUGE).toByteString().concat(encodeField(MetricFamily.METRIC_FIELD_NUMBER, twice));
 
-        assertThatThrownBy(() -> parse(delimited(family)))
+        assertThatThrownBy(() -> parse(encodeDelimited(family)))
                 .message()
                 .startsWith(
                         "metric \"m\" {a=\"b\"}: field gauge occurs twice\nmessage 1 (\"m\"), metric 1, before byte ");
@@ -313,28 +313,28 @@ public class ProtobufParserTest {
 
     @Test
     void acceptsAnyUtf8Name() throws Exception {
-        byte[] body = delimited(List.of(family("m.n", MetricType.GAUGE, gauge(1, "a-b", "c"))));
+        byte[] body = encodeDelimited(List.of(family("m.n", MetricType.GAUGE, gauge(1, "a-b", "c"))));
 
-        assertThat(Shown.lines(ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED)))
+        assertThat(FamilyFormatter.toLines(ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED)))
                 .containsExactly("gauge m.n{a-b=\"c\"} 1");
     }
 
     @Test
     void keepsFamiliesWithoutMetrics() throws Exception {
-        assertThat(parse(delimited(List.of(family("m", MetricType.GAUGE)))))
+        assertThat(parse(encodeDelimited(List.of(family("m", MetricType.GAUGE)))))
                 .extracting(PushedFamily::name)
                 .containsExactly("m");
     }
 
     @Test
     void acceptsFieldsInAnyOrder() throws Exception {
-        ByteString family = field(MetricFamily.METRIC_FIELD_NUMBER, gauge(1).toByteString())
+        ByteString family = encodeField(MetricFamily.METRIC_FIELD_NUMBER, gauge(1).toByteString())
                 .concat(family("m", MetricType.GAUGE).toByteString());
 
-        assertThat(Shown.lines(parse(delimited(family)))).containsExactly("gauge m{} 1");
+        assertThat(FamilyFormatter.toLines(parse(encodeDelimited(family)))).containsExactly("gauge m{} 1");
     }
 
-    static Stream<Arguments> garbage() {
+    static Stream<Arguments> malformedMessages() {
         return Stream.of(
                 arguments("a length beyond the end", "05 0A016D", "unexpected EOF"),
                 arguments("half a length", "80", "unexpected EOF"),
@@ -355,8 +355,8 @@ public class ProtobufParserTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("garbage")
-    void refusesWhatIsNoProtobuf(String name, String hex, String message) {
+    @MethodSource("malformedMessages")
+    void rejectsMalformedWireFormat(String name, String hex, String message) {
         byte[] body = HexFormat.of().parseHex(hex.replace(" ", ""));
 
         assertThatThrownBy(() -> ProtobufParser.parse(body, body.length, ParserMemory.UNCOUNTED))
@@ -364,7 +364,7 @@ public class ProtobufParserTest {
                 .startsWith(message + "\n");
     }
 
-    private static Arguments refuses(String name, MetricFamily family, String message) {
+    private static Arguments invalidCase(String name, MetricFamily family, String message) {
         return arguments(name, family, message);
     }
 
@@ -379,7 +379,7 @@ public class ProtobufParserTest {
     public static Metric gauge(double value, String... labels) {
         Metric.Builder metric = Metric.newBuilder().setGauge(Gauge.newBuilder().setValue(value));
         for (int i = 0; i < labels.length; i += 2) {
-            metric.addLabel(pair(labels[i], labels[i + 1]));
+            metric.addLabel(labelPair(labels[i], labels[i + 1]));
         }
         return metric.build();
     }
@@ -406,11 +406,11 @@ public class ProtobufParserTest {
         return Bucket.newBuilder().setUpperBound(bound);
     }
 
-    private static LabelPair pair(String name, String value) {
+    private static LabelPair labelPair(String name, String value) {
         return LabelPair.newBuilder().setName(name).setValue(value).build();
     }
 
-    private static UnknownFieldSet unknown() {
+    private static UnknownFieldSet unknownFields() {
         return UnknownFieldSet.newBuilder()
                 .addField(
                         100,
@@ -423,7 +423,7 @@ public class ProtobufParserTest {
                 .build();
     }
 
-    private static ByteString field(int number, ByteString message) {
+    private static ByteString encodeField(int number, ByteString message) {
         ByteString.Output out = ByteString.newOutput();
         CodedOutputStream coded = CodedOutputStream.newInstance(out);
         try {
@@ -435,7 +435,7 @@ public class ProtobufParserTest {
         return out.toByteString();
     }
 
-    private static byte[] delimited(ByteString message) {
+    private static byte[] encodeDelimited(ByteString message) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         CodedOutputStream coded = CodedOutputStream.newInstance(body);
         try {
@@ -447,10 +447,10 @@ public class ProtobufParserTest {
         return body.toByteArray();
     }
 
-    public static byte[] delimited(List<MetricFamily> families) {
+    public static byte[] encodeDelimited(List<MetricFamily> families) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (MetricFamily family : families) {
-            body.writeBytes(delimited(family.toByteString()));
+            body.writeBytes(encodeDelimited(family.toByteString()));
         }
         return body.toByteArray();
     }

@@ -53,7 +53,7 @@ class DecimalParserTest {
         "NaN, NaN",
         "nAn, NaN",
     })
-    void readsWhatGoReads(String token, double expected) throws Exception {
+    void parsesValidFloatsLikeGo(String token, double expected) throws Exception {
         assertThat(parse(token)).isEqualTo(Double.valueOf(expected));
     }
 
@@ -107,7 +107,7 @@ class DecimalParserTest {
                 "\u00E9",
                 "1e+-5",
             })
-    void refusesWhatGoRefuses(String token) {
+    void rejectsInvalidFloatsLikeGo(String token) {
         assertThatThrownBy(() -> parse(token)).isInstanceOf(NotAFloatException.class);
     }
 
@@ -127,7 +127,7 @@ class DecimalParserTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void readsBackWhatIsWritten(int seed) throws Exception {
+    void roundTripsFormattedDoubles(int seed) throws Exception {
         Random random = new Random(seed);
         for (int i = 0; i < 10_000; i++) {
             double value = Double.longBitsToDouble(random.nextLong());
@@ -139,7 +139,7 @@ class DecimalParserTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void readsDecimalsAsTheJdkDoes(int seed) throws Exception {
+    void parsesRandomDecimalsLikeJdk(int seed) throws Exception {
         Random random = new Random(seed);
         for (int i = 0; i < 10_000; i++) {
             String token = (random.nextLong() >>> random.nextInt(64))

@@ -1,0 +1,97 @@
+package dev.quorumgate.clustertests.promises;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the same action sequences on an older build and the current build, and collects the incompatibilities. Each
+ * sequence starts without groups or rules, and stops as soon as the builds' data differs, so that one difference does
+ * not cause others.
+ */
+final class BuildComparison {
+    private final String revision;
+    private final Installation older;
+    private final Installation current;
+    private final Set<String> olderMetrics = new HashSet<>();
+    private final List<String> incompatibilities = new ArrayList<>();
+    private final Map<ActionKind, Integer> acceptedCounts = new EnumMap<>(ActionKind.class);
+    private final Map<IntendedChange, Integer> intendedChangeCounts = new EnumMap<>(IntendedChange.class);
+
+    BuildComparison(String revision, Installation older, Installation current) {
+        this.revision = revision;
+        this.older = older;
+        this.current = current;
+    }
+
+    /** Runs the actions on both builds until the builds diverge, and returns the results of the executed actions. */
+    List<ComparisonStep> runSequence(List<Action> actions) throws Exception {
+        older.clearGroupsAndRules();
+        current.clearGroupsAndRules();
+        List<ComparisonStep> steps = new ArrayList<>();
+        for (Action action : actions) {
+            ComparisonStep step = applyToBothBuilds(action);
+            checkCompatibility(step, steps);
+            steps.add(step);
+            if (!step.hasSameStatusAndSeries()) {
+                break;
+            }
+        }
+        return steps;
+    }
+
+    private ComparisonStep applyToBothBuilds(Action action) {
+        try {
+            FutureTask<Outcome> pending = new FutureTask<>(() -> action.applyTo(current));
+            new Thread(pending, "current build").start();
+            Outcome olderOutcome = action.applyTo(older);
+            Set<String> olderSeries = PushedSeries.scrape(older);
+            olderSeries.forEach(line -> olderMetrics.add(metricNameOf(line)));
+            Outcome currentOutcome = pending.get();
+            Set<String> currentSeries = PushedSeries.scrape(current);
+            // A newer build may add built-in gauges to a group.
+            currentSeries.removeIf(line -> line.startsWith("quorumgate_") && !olderMetrics.contains(metricNameOf(line)));
+            return new ComparisonStep(action, olderOutcome, currentOutcome, olderSeries, currentSeries);
+        } catch (Exception e) {
+            throw new IllegalStateException("cannot compare " + action, e);
+        }
+    }
+
+    private static String metricNameOf(String line) {
+        return line.split("[{ ]", 2)[0];
+    }
+
+    private void checkCompatibility(ComparisonStep step, List<ComparisonStep> previousSteps) {
+        if (step.breaksCompatibility()) {
+            IntendedChange.forRevision(revision).stream()
+                    .filter(change -> change.explainsDifference(step, previousSteps))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            change -> intendedChangeCounts.merge(change, 1, Integer::sum),
+                            () -> incompatibilities.add(step
+                                    + previousSteps.stream()
+                                            .map(each -> "\n  after " + each.action())
+                                            .collect(Collectors.joining())));
+        } else if (step.older().isAccepted()) {
+            acceptedCounts.merge(step.action().kind(), 1, Integer::sum);
+        }
+    }
+
+    List<String> incompatibilities() {
+        return incompatibilities;
+    }
+
+    /** Returns, by action kind, how many actions both builds accepted with compatible results. */
+    Map<ActionKind, Integer> acceptedCounts() {
+        return acceptedCounts;
+    }
+
+    Map<IntendedChange, Integer> intendedChangeCounts() {
+        return intendedChangeCounts;
+    }
+}

@@ -1,0 +1,50 @@
+package dev.quorumgate.clustertests.promises;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The result of running one action on the older and the current build: both responses, and both builds' pushed series
+ * afterwards.
+ */
+record ComparisonStep(Action action, Outcome older, Outcome current, Set<String> olderSeries, Set<String> currentSeries) {
+    /**
+     * Returns true if both builds returned the same status and hold the same series, so that further actions can be
+     * compared.
+     */
+    boolean hasSameStatusAndSeries() {
+        return older.hasSameStatus(current) && olderSeries.equals(currentSeries);
+    }
+
+    boolean breaksCompatibility() {
+        return older.hasSameStatus(current)
+                ? !missingFields().isEmpty() || (older.mustStayCompatible() && !hasSameStatusAndSeries())
+                : older.mustStayCompatible();
+    }
+
+    List<String> missingFields() {
+        return difference(older.fields(), current.fields());
+    }
+
+    /** Returns the scrape lines that only one of the two builds has. */
+    Stream<String> changedSeries() {
+        return Stream.concat(
+                difference(olderSeries, currentSeries).stream(), difference(currentSeries, olderSeries).stream());
+    }
+
+    static List<String> difference(Set<String> values, Set<String> excluded) {
+        return values.stream().filter(each -> !excluded.contains(each)).toList();
+    }
+
+    @Override
+    public String toString() {
+        String responses = action + "\n  older:   " + older + "\n  current: " + current;
+        return !older.hasSameStatus(current)
+                ? responses
+                : responses
+                        + "\n  missing fields: " + missingFields()
+                        + "\n  only older:   " + difference(olderSeries, currentSeries)
+                        + "\n  only current: " + difference(currentSeries, olderSeries);
+    }
+}

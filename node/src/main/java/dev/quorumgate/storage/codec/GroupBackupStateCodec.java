@@ -1,0 +1,110 @@
+package dev.quorumgate.storage.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.proto.log.SavedGroup.Settings;
+import dev.quorumgate.state.command.GroupBackupState;
+import java.util.Optional;
+
+/**
+ * Converts a {@link GroupBackupState} to and from the {@code SavedGroup} protobuf message, which both the Raft log and
+ * the admin service use.
+ */
+public final class GroupBackupStateCodec {
+    private GroupBackupStateCodec() {}
+
+    public static dev.quorumgate.proto.log.SavedGroup encode(GroupBackupState saved) {
+        var encoded = dev.quorumgate.proto.log.SavedGroup.newBuilder()
+                .setSavedAtNanos(saved.savedAtNanos())
+                .putAllFamilyTimes(saved.familyTimes())
+                .putAllRunGauges(saved.runGauges())
+                .setOutput(saved.output())
+                .setFailureReason(saved.failureReason())
+                .setFailureSource(saved.failureSource())
+                .setReplacedBy(saved.replacedBy())
+                .setOldestPushNanos(saved.oldestPushNanos())
+                .setExpired(saved.isExpired())
+                .setHasExports(saved.hasExports())
+                .setRenamed(saved.isRenamed())
+                .setGone(saved.isTombstone());
+        saved.pingSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setStated);
+        saved.jobSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setSettingsOfJob);
+        saved.runIntervals()
+                .ifPresent(intervals -> encoded.getPaceBuilder()
+                        .setFirstNanos(intervals.firstNanos())
+                        .setLastNanos(intervals.lastNanos())
+                        .setPauseSeconds(intervals.gapSeconds())
+                        .setEarlierPauseSeconds(intervals.earlierGapSeconds()));
+        for (GroupBackupState.SavedRun run : saved.runs()) {
+            encoded.addRunsBuilder()
+                    .setKind(run.kind())
+                    .setTimeNanos(run.timeNanos())
+                    .setStartNanos(run.startNanos())
+                    .setId(run.id())
+                    .setValue(run.value())
+                    .setDetail(run.detail())
+                    .setSource(run.source())
+                    .setHost(run.host());
+        }
+        return encoded.build();
+    }
+
+    public static GroupBackupState decode(ByteString encoded) throws InvalidProtocolBufferException {
+        return decode(dev.quorumgate.proto.log.SavedGroup.parseFrom(encoded));
+    }
+
+    static GroupBackupState decode(dev.quorumgate.proto.log.SavedGroup saved) {
+        return new GroupBackupState(
+                saved.getSavedAtNanos(),
+                saved.getFamilyTimesMap(),
+                saved.getRunGaugesMap(),
+                saved.getRunsList().stream()
+                        .map(run -> new GroupBackupState.SavedRun(
+                                run.getKind(),
+                                run.getTimeNanos(),
+                                run.getStartNanos(),
+                                run.getId(),
+                                run.getValue(),
+                                run.getDetail(),
+                                run.getSource(),
+                                run.getHost()))
+                        .toList(),
+                saved.getOutput(),
+                saved.getFailureReason(),
+                saved.getFailureSource(),
+                saved.getReplacedBy(),
+                saved.getOldestPushNanos(),
+                saved.getExpired(),
+                saved.getHasExports(),
+                saved.getRenamed(),
+                saved.getGone(),
+                Optional.of(saved.getStated()).filter(unused -> saved.hasStated()).map(GroupBackupStateCodec::decode),
+                Optional.of(saved.getSettingsOfJob())
+                        .filter(unused -> saved.hasSettingsOfJob())
+                        .map(GroupBackupStateCodec::decode),
+                Optional.of(saved.getPace())
+                        .filter(unused -> saved.hasPace())
+                        .map(intervals -> new GroupBackupState.SavedRunIntervals(
+                                intervals.getFirstNanos(),
+                                intervals.getLastNanos(),
+                                intervals.getPauseSeconds(),
+                                intervals.getEarlierPauseSeconds())));
+    }
+
+    private static Settings encode(GroupBackupState.SavedSettings saved) {
+        return Settings.newBuilder()
+                .setSettings(RulesCodec.encodeSettings(saved.settings()))
+                .setSource(saved.source())
+                .setSinceNanos(saved.sinceNanos())
+                .setLatestNanos(saved.latestNanos())
+                .build();
+    }
+
+    private static GroupBackupState.SavedSettings decode(Settings saved) {
+        return new GroupBackupState.SavedSettings(
+                RulesCodec.decodeSettings(saved.getSettings()),
+                saved.getSource(),
+                saved.getSinceNanos(),
+                saved.getLatestNanos());
+    }
+}
